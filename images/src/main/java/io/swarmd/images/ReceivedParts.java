@@ -1,13 +1,16 @@
 package io.swarmd.images;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,8 +46,24 @@ public final class ReceivedParts {
   /** Begins to receive an image. No part comes before it is read. */
   public ReceivedImage receive(Manifest manifest, PartSources sources, ReceivedImage.OwnParts own) {
     ReceivedImage image = new ReceivedImage(manifest, this, sources, own);
-    images.put(manifest.digest(), image);
+    synchronized (this) {
+      images.put(manifest.digest(), image);
+      notifyAll();
+    }
     return image;
+  }
+
+  /** Blocks until this node begins to receive an image, or the limit is over. */
+  public synchronized void await(String digest, Duration limit) throws InterruptedIOException {
+    long end = System.nanoTime() + limit.toNanos();
+    try {
+      for (long left = limit.toNanos(); left > 0 && !images.containsKey(digest); left = end - System.nanoTime()) {
+        TimeUnit.NANOSECONDS.timedWait(this, left);
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException();
+    }
   }
 
   /** An image that comes now or came lately, by the digest of its manifest. */

@@ -1,17 +1,24 @@
 package io.swarmd.agent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.protobuf.ByteString;
 import io.swarmd.agent.engine.Engine;
 import io.swarmd.agent.engine.EngineImage;
 import io.swarmd.agent.engine.Folder;
 import io.swarmd.agent.engine.Machine;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.ImageCall;
 import io.swarmd.api.v1.ImageDescription;
+import io.swarmd.api.v1.ImagePermit;
+import io.swarmd.api.v1.ReadImageRequest;
 import io.swarmd.api.v1.StoredImage;
+import io.swarmd.images.Manifest;
+import io.swarmd.images.Part;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -158,6 +166,26 @@ class ImagesBetweenEnginesTest {
     await().atMost(TIMEOUT)
         .until(() -> ENGINES.get(to).docker("logs", "web.1." + next.getId()).text().contains("hello" + images));
     assertThat(nodes.sent.get() - first).as("changed layers only").isBetween((long) BIG / 10, (long) BIG / 2);
+  }
+
+  /** Nodes that ask together form a chain, and each may hear of its source before that one has heard of its own. */
+  @Test
+  void aNodeServesAReaderThatCameBeforeItBeganToReceive() throws Exception {
+    EngineImage.importInto(ENGINES.get("a"));
+    build("a", EngineImage.NAME, "chained:1", BIG);
+    ImageDescription image = nodes.describe("a", "chained:1", false);
+    Part layer = new Manifest(image.getMediaType(), image.getManifest().toStringUtf8()).parts().getLast();
+    ImagePermit.Builder permit = ImagePermit.newBuilder().setImageDigest(image.getDigest()).setPermit(ByteString.copyFromUtf8("c"));
+    assertThatThrownBy(() -> nodes.ask("b", ImageCall.newBuilder().setPermit(permit).build())).hasMessageContaining("on this node");
+    nodes.ask("b", ImageCall.newBuilder().setPermit(permit.setStillReceives(true)).build());
+    FutureTask<byte[]> read = new FutureTask<>(() -> nodes.ask("b", ImageCall.newBuilder().setRead(ReadImageRequest.newBuilder()
+        .setImageDigest(image.getDigest()).setDigest(layer.digest()).setPermit(permit.getPermit())).build()));
+    Thread reader = Thread.startVirtualThread(read);
+    await().atMost(TIMEOUT).until(() -> Arrays.toString(reader.getStackTrace()).contains("ReceivedParts.await"));
+
+    Task.Builder task = run("b", "chained:1");
+    assertThat(read.get()).hasSize((int) layer.size());
+    nodes.nodes.get("b").await(task, TaskState.RUNNING);
   }
 
   /** Neither Engine knows the base by the digest of its layer, as after a pull from a registry. */

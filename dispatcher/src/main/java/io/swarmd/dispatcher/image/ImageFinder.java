@@ -243,8 +243,9 @@ public final class ImageFinder implements AutoCloseable {
     byte[] random = new byte[PERMIT_BYTES];
     secrets.nextBytes(random);
     ByteString permit = ByteString.copyFrom(random);
-    ImageCall call = ImageCall.newBuilder().setPermit(ImagePermit.newBuilder()
-        .setNodeId(asker.nodeId()).setImageDigest(image.getDigest()).setPermit(permit).setPlace(place(asker.nodeId()))).build();
+    ImageCall call = ImageCall.newBuilder().setPermit(ImagePermit.newBuilder().setNodeId(asker.nodeId())
+        .setImageDigest(image.getDigest()).setPermit(permit).setPlace(place(asker.nodeId())).setStillReceives(stillReceives))
+        .build();
     new NodeQuery<>(call, ImageServer.parser(), BRIEF).ask(nodeId, nodes).whenCompleteAsync((server, failure) -> {
       // Managers carry few images at a time. If they carried one that has not arrived, each could wait for the other.
       boolean isServed = failure == null && !(stillReceives && server.getAddress().isEmpty());

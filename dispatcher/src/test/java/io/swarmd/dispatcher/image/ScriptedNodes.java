@@ -58,6 +58,9 @@ final class ScriptedNodes implements ImageCalls {
             (asked.getBrief() ? found.toBuilder().clearManifest().build() : found).toByteString());
       }
       case PERMIT -> {
+        if (!call.getPermit().getStillReceives() && !images.containsKey(nodeId)) {
+          yield CompletableFuture.failedFuture(Status.FAILED_PRECONDITION.withDescription("no such image").asRuntimeException());
+        }
         permits.computeIfAbsent(nodeId, id -> new ArrayList<>()).add(call.getPermit());
         yield CompletableFuture.completedFuture(ImageServer.newBuilder()
             .setAddress(direct.contains(nodeId) ? nodeId + ":7000" : "").build().toByteString());

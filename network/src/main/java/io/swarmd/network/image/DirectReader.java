@@ -29,6 +29,8 @@ final class DirectReader implements ClusterImages {
   private static final Logger log = LoggerFactory.getLogger(DirectReader.class);
 
   private static final int CONNECT_MILLIS = 2_000;
+  /** The connection shows that there is a way. A node that is busy with images answers late. */
+  private static final int HANDSHAKE_MILLIS = 10_000;
   /** A node that has the image may have to save it first. One that is gone is noticed by {@link #PROBE_SECONDS}. */
   private static final int SILENCE_MILLIS = 120_000;
   private static final int PROBE_SECONDS = 2;
@@ -91,7 +93,7 @@ final class DirectReader implements ClusterImages {
       connection.socket().connect(new InetSocketAddress(target.host(), target.port()), CONNECT_MILLIS);
       SSLSocket tls = (SSLSocket) identity.socketContext().getSocketFactory()
           .createSocket(connection.socket(), request.getNodeId(), target.port(), true);
-      tls.setSoTimeout(CONNECT_MILLIS);
+      tls.setSoTimeout(HANDSHAKE_MILLIS);
       tls.startHandshake();
       if (!DirectImages.nodeId(tls).equals(request.getNodeId())) {
         throw new IOException("another node answers at " + source.getAddress());

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,8 @@ import java.util.Set;
 final class EngineOffer implements OfferedImages {
 
   private static final int BUFFER = 1 << 17;
+  /** Longer than the leader takes to answer this node. */
+  private static final Duration BEGINS_WITHIN = Duration.ofSeconds(30);
 
   private final EngineImages images;
   private final ReceivedParts received;
@@ -43,7 +46,9 @@ final class EngineOffer implements OfferedImages {
     switch (call.getCallCase()) {
       case DESCRIBE -> answer.write(describe(call.getDescribe()).toByteArray());
       case READ -> {
-        permits.require(call.getRead());
+        if (permits.require(call.getRead()).getStillReceives()) {
+          awaitBeginning(call.getRead().getImageDigest());
+        }
         try (InputStream part = open(call.getRead())) {
           byte[] buffer = new byte[BUFFER];
           for (int taken = part.read(buffer); taken >= 0; taken = part.read(buffer)) {
@@ -54,12 +59,19 @@ final class EngineOffer implements OfferedImages {
       case LIST -> answer.write(list().toByteArray());
       case REMOVE -> answer.write(remove(call.getRemove().getIdsList()).toByteArray());
       case PERMIT -> {
-        if (received.image(call.getPermit().getImageDigest()).isEmpty()) {
+        if (!call.getPermit().getStillReceives() && received.image(call.getPermit().getImageDigest()).isEmpty()) {
           require(call.getPermit().getImageDigest());
         }
         permits.add(call.getPermit());
       }
       case CALL_NOT_SET -> throw new IllegalStateException("this node does not know this call about images: upgrade its swarmd");
+    }
+  }
+
+  /** Nodes that ask the leader together hear of their sources together, so a reader may be here before this node has begun. */
+  private void awaitBeginning(String digest) throws IOException {
+    if (received.image(digest).isEmpty() && images.find(digest).isEmpty()) {
+      received.await(digest, BEGINS_WITHIN);
     }
   }
 

@@ -25,10 +25,11 @@ final class ReadPermits {
   }
 
   /** @throws IllegalStateException if the reader has none for the image, such as after a restart of this node */
-  synchronized void require(ReadImageRequest wanted) {
+  synchronized ImagePermit require(ReadImageRequest wanted) {
     ImagePermit permit = permits.get(wanted.getPermit());
     if (permit == null || !permit.getImageDigest().equals(wanted.getImageDigest())) {
       throw new IllegalStateException("the leader has not said that anybody may read image " + wanted.getImageDigest() + " here");
     }
+    return permit;
   }
 }
