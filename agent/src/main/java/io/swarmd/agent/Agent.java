@@ -10,6 +10,8 @@ import io.swarmd.agent.image.ManagersImages;
 import io.swarmd.agent.logs.LogPublishing;
 import io.swarmd.agent.session.NodeNews;
 import io.swarmd.agent.session.SessionLoop;
+import io.swarmd.agent.usage.MeasuredTask;
+import io.swarmd.agent.usage.UsageReporter;
 import io.swarmd.agent.worker.Assigned;
 import io.swarmd.agent.worker.TaskWatcher;
 import io.swarmd.agent.worker.Worker;
@@ -22,6 +24,7 @@ import io.swarmd.api.TaskStatus;
 import io.swarmd.api.TasksMessage;
 import io.swarmd.api.v1.ConnectionRequest;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.csi.NodeStorage;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
@@ -59,6 +62,7 @@ public final class Agent implements AutoCloseable {
   private final Worker worker;
   private final LogPublishing logs;
   private final TaskConnections connections;
+  private final UsageReporter usage;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private Phase phase = Phase.NEW;
 
@@ -110,7 +114,10 @@ public final class Agent implements AutoCloseable {
           }
         }),
         this::fatal);
-    worker.watch(TaskWatcher.both(logs, this.connections));
+    this.usage = new UsageReporter(environment, report -> CompletableFuture.supplyAsync(
+        () -> session.<ReportUsageResponse>call((client, answer) -> client.reportUsage(report, answer)), sessionLoop)
+        .thenCompose(answer -> answer));
+    worker.watch(TaskWatcher.both(TaskWatcher.both(logs, this.connections), usage));
     worker.useStorage(storage, volume ->
         CompletableFuture.supplyAsync(() -> session.report(volume), sessionLoop).thenCompose(heard -> heard));
     executor.setAttachments(attachments());
@@ -160,6 +167,11 @@ public final class Agent implements AutoCloseable {
   /** The tasks with their current status. */
   public CompletableFuture<List<Task>> tasks() {
     return CompletableFuture.supplyAsync(worker::tasks, workerLoop);
+  }
+
+  /** What the running tasks have used so far. Never completes once the agent has ended. */
+  public CompletableFuture<List<MeasuredTask>> usage() {
+    return usage.measureNow();
   }
 
   /**
@@ -225,6 +237,7 @@ public final class Agent implements AutoCloseable {
     workerLoop.close();
     logs.close();
     connections.close();
+    usage.close();
   }
 
   private void require(Phase needed, String text) {

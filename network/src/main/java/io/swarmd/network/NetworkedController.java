@@ -13,6 +13,7 @@ import io.swarmd.api.v1.EngineCall;
 import io.swarmd.api.v1.NetworkProbe;
 import io.swarmd.api.v1.NetworkProbeResult;
 import io.swarmd.api.v1.TaskCommand;
+import io.swarmd.api.v1.TaskCounters;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -148,6 +149,16 @@ final class NetworkedController implements TaskController {
   @Override
   public Optional<TaskAccess> access() {
     return controller.access().map(access -> new NetworkedAccess(access, taskId, networks));
+  }
+
+  @Override
+  public boolean isMeasured() {
+    return controller.isMeasured();
+  }
+
+  @Override
+  public Optional<TaskCounters> counters() {
+    return controller.counters();
   }
 
   @Override

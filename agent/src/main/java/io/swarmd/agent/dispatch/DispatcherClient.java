@@ -27,6 +27,8 @@ import io.swarmd.api.v1.FindImageResponse;
 import io.swarmd.api.v1.ImageBytes;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.api.v1.ReadImageRequest;
+import io.swarmd.api.v1.ReportUsageRequest;
+import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.WatchNetworksRequest;
 
 /**
@@ -92,6 +94,12 @@ public interface DispatcherClient {
 
   /** Asks where a task's image is. SwarmKit's managers and early releases do not have this call. */
   default Call findImage(FindImageRequest request, StreamObserver<FindImageResponse> answer) {
+    answer.onError(Status.UNIMPLEMENTED.asRuntimeException());
+    return () -> {};
+  }
+
+  /** Sends what the node's tasks use. SwarmKit's managers and early releases do not have this call. */
+  default Call reportUsage(ReportUsageRequest request, StreamObserver<ReportUsageResponse> answer) {
     answer.onError(Status.UNIMPLEMENTED.asRuntimeException());
     return () -> {};
   }

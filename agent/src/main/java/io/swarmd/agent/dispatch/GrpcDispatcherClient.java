@@ -39,6 +39,9 @@ import io.swarmd.api.v1.ListenForConnectionsRequest;
 import io.swarmd.api.v1.NetworksGrpc;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.api.v1.ReadImageRequest;
+import io.swarmd.api.v1.ReportUsageRequest;
+import io.swarmd.api.v1.ReportUsageResponse;
+import io.swarmd.api.v1.UsageReportsGrpc;
 import io.swarmd.api.v1.WatchNetworksRequest;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,6 +66,7 @@ public final class GrpcDispatcherClient implements DispatcherClient {
   private final ConnectionRequestsGrpc.ConnectionRequestsStub connections;
   private final ImageSourcesGrpc.ImageSourcesStub imageSources;
   private final ImagesGrpc.ImagesStub images;
+  private final UsageReportsGrpc.UsageReportsStub usage;
   private final Consumer<Boolean> closed;
   private final Set<Call> running = ConcurrentHashMap.newKeySet();
 
@@ -79,6 +83,7 @@ public final class GrpcDispatcherClient implements DispatcherClient {
     this.connections = ConnectionRequestsGrpc.newStub(channel).withExecutor(callbacks);
     this.imageSources = ImageSourcesGrpc.newStub(channel).withExecutor(callbacks);
     this.images = ImagesGrpc.newStub(channel).withExecutor(callbacks);
+    this.usage = UsageReportsGrpc.newStub(channel).withExecutor(callbacks);
     this.closed = closed;
   }
 
@@ -141,6 +146,11 @@ public final class GrpcDispatcherClient implements DispatcherClient {
   @Override
   public Call findImage(FindImageRequest request, StreamObserver<FindImageResponse> answer) {
     return call(request, answer, imageSources::find);
+  }
+
+  @Override
+  public Call reportUsage(ReportUsageRequest request, StreamObserver<ReportUsageResponse> answer) {
+    return call(request, answer, usage::report);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.swarmd.agent.access.TaskAccess;
 import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.TaskCounters;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -56,6 +57,19 @@ public interface TaskController {
 
   /** Access to the running task; empty if tasks of this kind do not support it. */
   default Optional<TaskAccess> access() {
+    return Optional.empty();
+  }
+
+  /** Whether {@link #counters} can have a result while the task runs. */
+  default boolean isMeasured() {
+    return false;
+  }
+
+  /**
+   * What the task has used so far, without its id; empty unless it runs. Unlike the other calls it comes from another thread, as
+   * does {@link #containerStatus} after it. It may read the kernel's files, but asks no Engine.
+   */
+  default Optional<TaskCounters> counters() {
     return Optional.empty();
   }
 

@@ -7,6 +7,7 @@ import io.swarmd.agent.exec.TaskLogs;
 import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.TaskCounters;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -73,6 +74,16 @@ record TaskWithVolumes(TaskController task, Supplier<CompletableFuture<Void>> mo
   @Override
   public Optional<TaskAccess> access() {
     return task.access();
+  }
+
+  @Override
+  public boolean isMeasured() {
+    return task.isMeasured();
+  }
+
+  @Override
+  public Optional<TaskCounters> counters() {
+    return task.counters();
   }
 
   @Override

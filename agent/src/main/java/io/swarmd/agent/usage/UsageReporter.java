@@ -1,0 +1,111 @@
+package io.swarmd.agent.usage;
+
+import io.grpc.Status;
+import io.swarmd.agent.exec.TaskController;
+import io.swarmd.agent.worker.TaskWatcher;
+import io.swarmd.api.ContainerStatus;
+import io.swarmd.api.Task;
+import io.swarmd.api.v1.ReportUsageRequest;
+import io.swarmd.loop.Environment;
+import io.swarmd.loop.EventLoop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Reads the counters of the node's tasks every ten seconds and sends them to the leader (dispatch sheet, 14.1). It has an event
+ * loop of its own, so that tasks and heartbeats never wait for the kernel's files. A node without tasks has no timer.
+ */
+public final class UsageReporter implements TaskWatcher, AutoCloseable {
+
+  private static final Duration PERIOD = Duration.ofSeconds(10);
+  /** For managers that do not know the call, until they may have been upgraded. */
+  private static final Duration PERIOD_IF_UNKNOWN = Duration.ofMinutes(5);
+
+  private final Environment environment;
+  private final EventLoop loop;
+  private final Function<ReportUsageRequest, CompletableFuture<?>> leader;
+  private final Map<String, Watched> tasks = new LinkedHashMap<>();
+  private boolean scheduled;
+  private boolean reportedAny;
+  private long quietUntilNanos;
+
+  private record Watched(Task task, TaskController controller) {}
+
+  /** @param leader sends a report; fails with a gRPC status */
+  public UsageReporter(Environment environment, Function<ReportUsageRequest, CompletableFuture<?>> leader) {
+    this.environment = environment;
+    this.loop = environment.newLoop("agent-usage");
+    this.leader = leader;
+    this.quietUntilNanos = environment.monotonicNanos();
+  }
+
+  @Override
+  public void taken(Task task, TaskController controller) {
+    if (controller.isMeasured()) {
+      loop.execute(() -> {
+        tasks.put(task.getId(), new Watched(task, controller));
+        schedule();
+      });
+    }
+  }
+
+  @Override
+  public void removed(String taskId) {
+    loop.execute(() -> tasks.remove(taskId));
+  }
+
+  /** Reads the counters now. */
+  public CompletableFuture<List<MeasuredTask>> measureNow() {
+    return CompletableFuture.supplyAsync(this::measure, loop);
+  }
+
+  private List<MeasuredTask> measure() {
+    List<MeasuredTask> measured = new ArrayList<>();
+    for (Watched each : tasks.values()) {
+      each.controller().counters().ifPresent(counters -> measured.add(new MeasuredTask(each.task(),
+          each.controller().containerStatus().map(ContainerStatus::getContainerId).orElse(""),
+          counters.toBuilder().setTaskId(each.task().getId()).build())));
+    }
+    return measured;
+  }
+
+  private void schedule() {
+    if (!scheduled) {
+      scheduled = true;
+      loop.schedule(PERIOD, this::report);
+    }
+  }
+
+  /** A report that gets lost is not repeated: the next one has the same counters, only higher. */
+  private void report() {
+    scheduled = false;
+    if (!tasks.isEmpty()) {
+      schedule();
+    }
+    long now = environment.monotonicNanos();
+    if (now - quietUntilNanos < 0) {
+      return;
+    }
+    ReportUsageRequest.Builder report = ReportUsageRequest.newBuilder().setClockNanos(now);
+    measure().forEach(task -> report.addTasks(task.counters()));
+    // One empty report says that the last task has ended.
+    if (report.getTasksCount() > 0 || reportedAny) {
+      reportedAny = report.getTasksCount() > 0;
+      leader.apply(report.build()).whenComplete((answer, failure) -> {
+        if (failure != null && Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {
+          loop.execute(() -> quietUntilNanos = now + PERIOD_IF_UNKNOWN.toNanos());
+        }
+      });
+    }
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+}
