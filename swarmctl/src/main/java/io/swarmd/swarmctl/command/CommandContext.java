@@ -10,6 +10,7 @@ import io.swarmd.api.v1.BackupGrpc;
 import io.swarmd.api.v1.CapacityGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
+import io.swarmd.api.v1.UsageGrpc;
 import io.swarmd.api.v1.WaitingGrpc;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -48,6 +49,10 @@ public record CommandContext(InputStream in, PrintStream out, PrintStream err, F
 
   CapacityGrpc.CapacityBlockingStub capacity(String socket) {
     return CapacityGrpc.newBlockingStub(connect.apply(socket)).withMaxInboundMessageSize(Integer.MAX_VALUE);
+  }
+
+  UsageGrpc.UsageBlockingStub usage(String socket) {
+    return UsageGrpc.newBlockingStub(connect.apply(socket)).withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 
   BackupGrpc.BackupBlockingStub backup(String socket) {

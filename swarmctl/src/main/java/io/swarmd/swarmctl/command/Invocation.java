@@ -11,6 +11,7 @@ import io.swarmd.api.v1.BackupGrpc;
 import io.swarmd.api.v1.CapacityGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
+import io.swarmd.api.v1.UsageGrpc;
 import io.swarmd.api.v1.WaitingGrpc;
 import io.swarmd.model.text.CommaSeparated;
 import io.swarmd.model.text.VisibleText;
@@ -73,6 +74,11 @@ public final class Invocation {
   /** Returns free resources of nodes; only managers of swarmd have this service. */
   public CapacityGrpc.CapacityBlockingStub capacity() {
     return session.capacity(socket);
+  }
+
+  /** Returns what tasks use; only managers of swarmd have this service. */
+  public UsageGrpc.UsageBlockingStub usage() {
+    return session.usage(socket);
   }
 
   /** Creates backups; only managers of swarmd have this service. */

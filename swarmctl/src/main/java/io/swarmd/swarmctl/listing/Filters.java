@@ -73,7 +73,8 @@ public final class Filters<Q, R> {
     return new Flag(FLAG.name(), FLAG.shorthand(), FLAG.kind(), "", FLAG.help() + "; keys: " + keys());
   }
 
-  private String keys() {
+  /** Returns the keys, for the help. */
+  public String keys() {
     Set<String> keys = new TreeSet<>(asked.keySet());
     keys.addAll(applied.keySet());
     return String.join(", ", keys);

@@ -91,10 +91,14 @@ public final class Listing<R> {
 
   /** Returns the command's own flags, and then those of all lists. */
   public List<Flag> flags(Flag... own) {
-    String fields = columns.stream().map(column -> "." + column.field()).collect(Collectors.joining(" "));
     return Stream.concat(Stream.of(own), Stream.of(Output.QUIET, Flag.text(Output.FORMAT.name(), OutputFormat.TABLE,
-        "how to show it: table, wide, json, or a template of " + fields).oneOf(OutputFormat.TABLE, "wide", "json"), WATCH))
+        "how to show it: table, wide, json, or a template of " + fields()).oneOf(OutputFormat.TABLE, "wide", "json"), WATCH))
             .toList();
+  }
+
+  /** Returns the fields that templates can use, for the help. */
+  public String fields() {
+    return columns.stream().map(column -> "." + column.field()).collect(Collectors.joining(" "));
   }
 
   public void show(Invocation in, Supplier<List<R>> rows) {

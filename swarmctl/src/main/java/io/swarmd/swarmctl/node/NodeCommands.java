@@ -38,6 +38,7 @@ import io.swarmd.swarmctl.task.TaskHistory;
 import io.swarmd.swarmctl.task.TaskTable;
 import io.swarmd.swarmctl.text.Columns;
 import io.swarmd.swarmctl.text.Pairs;
+import io.swarmd.swarmctl.usage.TopCommands;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,7 +59,7 @@ public final class NodeCommands {
 
   public static Group group() {
     return Group.of("node", "Node management",
-        NodeList.command(),
+        NodeList.command(), TopCommands.ofNodes(NodeList.FILTERS.flag(), NodeList::find),
         Command.of("inspect", "Inspect nodes", "<node ID>...", ArgumentRule.some("node ID missing"),
             List.of(ALL, Output.FORMAT), in -> Output.each(in, typed -> inspect(in, typed))),
         TaskHistory.command("node", "node ID", NodeCommands::addTasks), NodeChanges.update(), NodeChanges.activate(),

@@ -41,6 +41,7 @@ import io.swarmd.swarmctl.service.progress.Statuses;
 import io.swarmd.swarmctl.task.PortText;
 import io.swarmd.swarmctl.task.TaskHistory;
 import io.swarmd.swarmctl.task.TaskTable;
+import io.swarmd.swarmctl.usage.TopCommands;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -63,6 +64,7 @@ public final class ServiceCommands {
   public static Group group() {
     return Group.of("service", "Service management", ServiceList.command(),
         TaskHistory.command("service", "service ID", ServiceCommands::addTasks), ServiceList.status(),
+        TopCommands.ofServices(ServiceList.FILTERS.flag(), ServiceList::find),
         Command.of("inspect", "Inspect services", "<service ID>...", ArgumentRule.some("service ID missing"),
             List.of(ALL, Output.FORMAT), in -> Output.each(in, typed -> inspect(in, typed))),
         ServiceCreation.command(), ServiceChanges.update(), ServiceChanges.rollback(), ServiceChanges.scale(),

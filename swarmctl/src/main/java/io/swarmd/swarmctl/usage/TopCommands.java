@@ -1,0 +1,235 @@
+package io.swarmd.swarmctl.usage;
+
+import com.google.protobuf.Message;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
+import io.swarmd.api.ListTasksRequest;
+import io.swarmd.api.Node;
+import io.swarmd.api.Resources;
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.ListNodeCapacitiesRequest;
+import io.swarmd.api.v1.ListUsageRequest;
+import io.swarmd.api.v1.ListUsageResponse;
+import io.swarmd.api.v1.NodeCapacity;
+import io.swarmd.api.v1.UsageOf;
+import io.swarmd.api.v1.UsageRates;
+import io.swarmd.model.node.DiskLabels;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.visibility.VisibleFields;
+import io.swarmd.swarmctl.command.ArgumentRule;
+import io.swarmd.swarmctl.command.Command;
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Flag;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.Output;
+import io.swarmd.swarmctl.listing.Filters;
+import io.swarmd.swarmctl.listing.Listing;
+import io.swarmd.swarmctl.lookup.Names;
+import io.swarmd.swarmctl.lookup.Objects;
+import io.swarmd.swarmctl.service.progress.Statuses;
+import io.swarmd.swarmctl.task.TaskFilters;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** {@code service top} and {@code node top}: what services, nodes and their tasks use now, the busiest first. */
+public final class TopCommands {
+
+  private static final long SECONDS = 10;
+  private static final String WHY_NONE =
+      "figures come within 20 s after a task starts or the leader changes; stock Docker Engines send none";
+
+  /**
+   * A service, node or task with its figures.
+   *
+   * @param tasks how many tasks should have figures
+   */
+  private record Row<T>(T object, String name, long tasks, UsageOf usage) {
+
+    UsageRates use() {
+      return usage.getUse();
+    }
+  }
+
+  /** A task, with the names of the objects it refers to. */
+  private record Placed(Task task, Names names) {
+
+    Resources limits() {
+      return task.getSpec().getResources().getLimits();
+    }
+  }
+
+  private TopCommands() {}
+
+  /**
+   * @param filter the flag for the filters of {@code services}
+   * @param services lists the services that match the filters
+   */
+  public static Command ofServices(Flag filter, Function<Invocation, List<Service>> services) {
+    Listing<Row<Service>> all = rates(Listing.<Row<Service>>of(2, TopCommands::id, row -> json(VisibleFields.of(row.object), row))
+        .column("Name", Row::name)
+        .column("Tasks", row -> Long.toString(row.tasks))
+        .column("CPU", row -> Figures.cpu(row.use(), 0))
+        .column("Memory", row -> Figures.memory(row.use(), 0)))
+        .wide().column("ID", TopCommands::id);
+    Listing<Row<Placed>> tasks = tasks(true);
+    return Command.of("top", "Show the CPU, memory, network and disk that services use, or the tasks of one", "[<service ID>]",
+        ArgumentRule.most(1, "top takes one service, or none for all"), flags(all, filter, tasks), in -> {
+          if (in.arguments().isEmpty()) {
+            show(in, all, () -> serviceRows(in, services.apply(in)));
+          } else {
+            String id = Objects.service(in.control(), in.argument()).getId();
+            show(in, tasks, () -> taskRows(in, ListUsageRequest.newBuilder().setServiceId(id),
+                ListTasksRequest.Filters.newBuilder().addServiceIds(id)));
+          }
+        });
+  }
+
+  /**
+   * @param filter the flag for the filters of {@code nodes}
+   * @param nodes lists the nodes that match the filters
+   */
+  public static Command ofNodes(Flag filter, Function<Invocation, List<Node>> nodes) {
+    Listing<Row<Node>> all = disk(network(Listing.<Row<Node>>of(2, TopCommands::id, row -> json(row.object, row))
+        .column("Name", Row::name)
+        .state("Status", row -> row.object.getStatus().getState().name())
+        .column("Tasks", row -> Long.toString(row.tasks))
+        .column("CPU", row -> Figures.cpu(row.use(), row.object.getDescription().getResources().getNanoCpus()))
+        .column("Memory", row -> Figures.memory(row.use(), row.object.getDescription().getResources().getMemoryBytes())))
+        .column("Disk Free", row -> freeDisk(row.object))
+        .wide()).column("ID", TopCommands::id);
+    Listing<Row<Placed>> tasks = tasks(false);
+    return Command.of("top", "Show the CPU, memory, network and free disk of nodes, or what the tasks of one use", "[<node ID>]",
+        ArgumentRule.most(1, "top takes one node, or none for all"), flags(all, filter, tasks), in -> {
+          if (in.arguments().isEmpty()) {
+            show(in, all, () -> nodeRows(in, nodes.apply(in)));
+          } else {
+            String id = Objects.node(in.control(), in.argument()).getId();
+            show(in, tasks, () -> taskRows(in, ListUsageRequest.newBuilder().setNodeId(id),
+                ListTasksRequest.Filters.newBuilder().addNodeIds(id)));
+          }
+        });
+  }
+
+  private static Listing<Row<Placed>> tasks(boolean withNode) {
+    Listing<Row<Placed>> named = Listing.<Row<Placed>>of(2, TopCommands::id, row -> json(VisibleFields.of(row.object.task), row))
+        .column("Name", Row::name);
+    return rates((withNode ? named.column("Node", row -> row.object.names.node(row.object.task.getNodeId())) : named)
+        .column("CPU", row -> Figures.cpu(row.use(), row.object.limits().getNanoCpus()))
+        .column("Memory", row -> Figures.memory(row.use(), row.object.limits().getMemoryBytes())))
+        .wide().column("ID", TopCommands::id);
+  }
+
+  private static <T> Listing<Row<T>> rates(Listing<Row<T>> listing) {
+    return disk(network(listing));
+  }
+
+  private static <T> Listing<Row<T>> network(Listing<Row<T>> listing) {
+    return listing.column("Net In", row -> Figures.received(row.use())).column("Net Out", row -> Figures.sent(row.use()));
+  }
+
+  private static <T> Listing<Row<T>> disk(Listing<Row<T>> listing) {
+    return listing.column("Disk Read", row -> Figures.read(row.use())).column("Disk Write", row -> Figures.written(row.use()));
+  }
+
+  /** With an argument the rows are tasks, which have other filters and fields: the help names both. */
+  private static List<Flag> flags(Listing<?> all, Flag filter, Listing<?> tasks) {
+    return all.flags(filter).stream().map(flag -> flag.equals(filter) ? ofTasks(flag, taskFilters().keys())
+        : flag.name().equals(Output.FORMAT.name()) ? ofTasks(flag, tasks.fields()) : flag).toList();
+  }
+
+  private static Flag ofTasks(Flag flag, String words) {
+    return new Flag(flag.name(), flag.shorthand(), flag.kind(), flag.shownDefault(), flag.help() + "; of tasks: " + words,
+        flag.values());
+  }
+
+  private static Filters<ListTasksRequest.Filters.Builder, Placed> taskFilters() {
+    return TaskFilters.of(Placed::task, Placed::names);
+  }
+
+  private static <T> void show(Invocation in, Listing<Row<T>> listing, Supplier<List<Row<T>>> rows) {
+    Comparator<Row<T>> order = Comparator.<Row<T>, UsageRates>comparing(Row::use, Figures.BUSIEST_FIRST).thenComparing(Row::name);
+    listing.show(in, () -> rows.get().stream().sorted(order).toList(), shown -> explainGaps(in, shown));
+  }
+
+  /** Says why figures are missing, also for a part: a sum without some of its tasks looks like a whole one. */
+  private static <T> void explainGaps(Invocation in, List<Row<T>> rows) {
+    long missing = rows.stream().mapToLong(row -> Math.max(0, row.tasks - row.usage.getTasks())).sum();
+    if (rows.stream().noneMatch(row -> row.usage.getTasks() > 0)) {
+      in.err().println("no figures: " + (missing == 0 ? "no task runs" : WHY_NONE));
+    } else if (missing > 0) {
+      in.err().println((missing == 1 ? "1 task has" : missing + " tasks have") + " no figures: " + WHY_NONE);
+    }
+  }
+
+  private static List<Row<Service>> serviceRows(Invocation in, List<Service> services) {
+    Function<String, UsageOf> usage = byId(ask(in, ListUsageRequest.newBuilder()).getServicesList());
+    Map<String, ServiceStatus> statuses = Statuses.of(in, services);
+    return services.stream().map(service -> new Row<>(service, service.getSpec().getAnnotations().getName(),
+        statuses.getOrDefault(service.getId(), ServiceStatus.getDefaultInstance()).getRunningTasks(),
+        usage.apply(service.getId()))).toList();
+  }
+
+  private static List<Row<Node>> nodeRows(Invocation in, List<Node> nodes) {
+    Function<String, UsageOf> usage = byId(ask(in, ListUsageRequest.newBuilder()).getNodesList());
+    // The leader has counted the tasks, so that they need not all be listed.
+    Map<String, Integer> tasks = in.capacity().withDeadlineAfter(SECONDS, TimeUnit.SECONDS).listNodeCapacities(
+        ListNodeCapacitiesRequest.newBuilder().addAllNodeIds(nodes.stream().map(Node::getId).toList()).build())
+        .getNodesList().stream().collect(Collectors.toMap(NodeCapacity::getNodeId, NodeCapacity::getTasks));
+    return nodes.stream().map(node -> new Row<>(node, Names.of(node).isEmpty() ? node.getId() : Names.of(node),
+        tasks.getOrDefault(node.getId(), 0), usage.apply(node.getId()))).toList();
+  }
+
+  private static List<Row<Placed>> taskRows(Invocation in, ListUsageRequest.Builder of, ListTasksRequest.Filters.Builder which) {
+    Filters<ListTasksRequest.Filters.Builder, Placed> filters = taskFilters();
+    List<Task> tasks =
+        in.control().listTasks(ListTasksRequest.newBuilder().setFilters(filters.ask(in, which)).build()).getTasksList();
+    Function<String, UsageOf> usage = byId(ask(in, of.setTasks(true)).getTasksList());
+    Names names = new Names(in).learn(tasks);
+    // A task that should stop uses its node until it has. One on a lost node also seems to run, but has no figures.
+    List<Placed> running = tasks.stream()
+        .filter(task -> (task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task))
+            || (!TaskStates.terminal(task) && usage.apply(task.getId()).hasUse()))
+        .map(task -> new Placed(task, names)).toList();
+    return filters.apply(in, running).stream()
+        .map(placed -> new Row<>(placed, names.task(placed.task), 1, usage.apply(placed.task.getId()))).toList();
+  }
+
+  private static ListUsageResponse ask(Invocation in, ListUsageRequest.Builder request) {
+    try {
+      return in.usage().withDeadlineAfter(SECONDS, TimeUnit.SECONDS).listUsage(request.build());
+    } catch (StatusRuntimeException unanswered) {
+      if (unanswered.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+        throw new CommandException("no usage figures: this manager or the leader is of an earlier release, or a Docker Engine");
+      }
+      throw unanswered;
+    }
+  }
+
+  /** What the leader left out has only its id. */
+  private static Function<String, UsageOf> byId(List<UsageOf> figures) {
+    Map<String, UsageOf> known = figures.stream().collect(Collectors.toMap(UsageOf::getId, usage -> usage));
+    return id -> known.getOrDefault(id, UsageOf.newBuilder().setId(id).build());
+  }
+
+  /** Nodes round the space down to large steps, so there is at least that much. */
+  private static String freeDisk(Node node) {
+    String free = node.getDescription().getEngine().getLabelsOrDefault(DiskLabels.FREE, "");
+    return DiskLabels.full(node.getDescription()).isPresent() ? "full" : free.isEmpty() ? Figures.NONE : free + "+";
+  }
+
+  private static String id(Row<?> row) {
+    return row.usage.getId();
+  }
+
+  private static String json(Message object, Row<?> row) {
+    return Output.json(object, "usage", row.usage);
+  }
+}
