@@ -15,6 +15,7 @@ import io.swarmd.web.access.AccessControl;
 import io.swarmd.web.change.ChangeRoutes;
 import io.swarmd.web.detail.HistoryRoutes;
 import io.swarmd.web.detail.LogRoute;
+import io.swarmd.web.detail.UsageRoute;
 import io.swarmd.web.detail.VersionRoutes;
 import io.swarmd.web.detail.WaitingRoutes;
 import io.swarmd.web.live.LiveRoute;
@@ -81,6 +82,7 @@ public final class WebPage implements AutoCloseable {
     new LiveRoute(swarm).routes(routes);
     new HistoryRoutes(swarm).routes(routes);
     new WaitingRoutes(managers).routes(routes);
+    new UsageRoute(managers).routes(routes);
     new VersionRoutes(managers).routes(routes);
     new LogRoute(managers).routes(routes);
     if (settings.changes) {

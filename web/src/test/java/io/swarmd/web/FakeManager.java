@@ -65,7 +65,7 @@ public final class FakeManager implements AutoCloseable {
   public FakeManager() throws IOException {
     String name = InProcessServerBuilder.generateName();
     server = InProcessServerBuilder.forName(name).addService(new Copy()).addService(new Watches()).addService(new Control())
-        .addService(new FakeWaiting()).addService(new FakeLogs()).build().start();
+        .addService(new FakeWaiting()).addService(new FakeLogs()).addService(new FakeUsage()).build().start();
     channel = InProcessChannelBuilder.forName(name).build();
   }
 

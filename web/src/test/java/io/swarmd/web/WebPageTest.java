@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
@@ -12,6 +13,7 @@ import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumePublishStatus;
 import io.swarmd.dockerapi.http.HttpEndpoint.Listener;
+import io.swarmd.model.node.DiskLabels;
 import io.swarmd.web.TestClient.Event;
 import io.swarmd.web.TestClient.Events;
 import io.swarmd.web.access.Access;
@@ -90,6 +92,33 @@ class WebPageTest {
       change = until(events, "t1").data();
       assertThat(change.at("/tasks/t1").isNull()).isTrue();
       assertThat(change.at("/nodes/m1").has("reservedCpus")).isFalse();
+    }
+  }
+
+  @Test
+  void usageHasOnlyWhatWasMeasured() throws Exception {
+    String figures = "\"tasks\":1,\"cpus\":0.25,\"memory\":67108864,\"sent\":0}";
+    assertThat(visitor.get("/api/usage").body())
+        .contains("\"services\":{\"s1\":{" + figures, "\"nodes\":{\"m1\":{" + figures, "\"tasks\":{},\"history\":[]");
+    for (String one : new String[] {"service=s1", "node=m1"}) {
+      assertThat(visitor.get("/api/usage?" + one).body()).contains("\"tasks\":{\"t1\":{" + figures,
+          "\"history\":[{\"ago\":10,\"tasks\":1,\"memory\":1024},{\"ago\":0," + figures + "]");
+    }
+    assertThat(visitor.get("/api/usage?node=m2").body()).doesNotContain("cpus");
+    assertThat(visitor.get("/api/usage?service=old").body()).contains("the leader is of an earlier release");
+  }
+
+  @Test
+  void nodesComeWithTheirDiskSpace() throws Exception {
+    Node.Builder full = TestObjects.node("m2", NodeRole.MANAGER).toBuilder();
+    full.getDescriptionBuilder().getEngineBuilder().putLabels(DiskLabels.FREE, "0")
+        .putLabels(DiskLabels.FULL, "no space left at /");
+    manager.put(full.build());
+    try (Events events = visitor.follow("")) {
+      JsonNode nodes = until(events, "t1").data().path("nodes");
+      assertThat(nodes.at("/m2/diskFree").asText()).isEqualTo("0");
+      assertThat(nodes.at("/m2/diskFull").asText()).isEqualTo("no space left at /");
+      assertThat(nodes.path("m1").has("diskFull")).isFalse();
     }
   }
 

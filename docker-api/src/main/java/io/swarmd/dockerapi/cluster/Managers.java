@@ -7,6 +7,7 @@ import io.swarmd.api.LogsGrpc;
 import io.swarmd.api.WatchGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
+import io.swarmd.api.v1.UsageGrpc;
 import io.swarmd.api.v1.WaitingGrpc;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -38,6 +39,12 @@ public record Managers(Supplier<Channel> channel) {
   /** Only managers of swarmd have this service. */
   public WaitingGrpc.WaitingBlockingStub waiting() {
     return WaitingGrpc.newBlockingStub(channel.get()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
+  }
+
+  /** What tasks use; only managers of swarmd have this service. */
+  public UsageGrpc.UsageBlockingStub usage() {
+    return UsageGrpc.newBlockingStub(channel.get()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS)
+        .withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 
   /** Connections to tasks, without a deadline; only managers of swarmd have this service. */

@@ -142,6 +142,25 @@ class PageInBrowserTest {
     browser.picture(PICTURES.resolve("service.png"), true);
   }
 
+  /** The fake leader has two points of memory, and one of CPU and of sent bytes. */
+  @Test
+  void usageIsShownInListsAndAsCurves() throws IOException {
+    Service busy = TestObjects.service("s1", "busy", 2);
+    manager.put(TestObjects.node("m1", NodeRole.MANAGER), TestObjects.node("w1", NodeRole.WORKER), busy,
+        TestObjects.task("t1", busy, 1, "m1", TaskState.RUNNING), TestObjects.task("t2", busy, 2, "w1", TaskState.RUNNING));
+    open("");
+    shows("25% CPU, 64 MiB used");
+    open("#/services");
+    shows("25%\t64 MiB");
+    open("#/node/w1");
+    shows("No figures. Figures come within 20 s");
+    open("#/service/s1");
+    shows("25%\t64 MiB\t-\t0 B/s", "-\t-\t-\t-", "1 task has no figures");
+    assertThat(browser.evaluate("[...document.querySelectorAll('.curve .grid + path')].map(one => one.getAttribute('d')).join()")
+        .asText()).isEqualTo("M900 50.0h0,M890 100.0h0L900 36.0,");
+    browser.picture(PICTURES.resolve("usage.png"), true);
+  }
+
   @Test
   void aFormerVersionComesBackByAPress() throws IOException {
     Service.Builder changed = harmful.toBuilder().setPreviousSpec(harmful.getSpec());

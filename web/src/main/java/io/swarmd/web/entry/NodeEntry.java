@@ -3,6 +3,7 @@ package io.swarmd.web.entry;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Resources;
+import io.swarmd.model.node.DiskLabels;
 
 /** A node as JSON. */
 public final class NodeEntry {
@@ -30,6 +31,8 @@ public final class NodeEntry {
         .number("memory", all.getMemoryBytes())
         .number("reservedCpus", nanoCpus)
         .number("reservedMemory", memoryBytes)
+        .text("diskFree", description.getEngine().getLabelsOrDefault(DiskLabels.FREE, ""))
+        .text("diskFull", DiskLabels.full(description).orElse(""))
         .time("downSince", node.getStatus().getDownSince())
         .time("made", node.getMeta().getCreatedAt())
         .pairs("labels", node.getSpec().getAnnotations().getLabelsMap())

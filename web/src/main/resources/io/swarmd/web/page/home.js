@@ -124,6 +124,7 @@ export function home() {
 
   return {
     title: 'Swarm',
+    usage: {},
     element: make('div', {class: 'home'}, make('section', {class: 'attention'}, title, summary, attention, more),
       make('section', {class: 'all-nodes', 'aria-label': 'Nodes'}, filters, key, grid, nothing), beside),
     update,

@@ -13,6 +13,7 @@ import {networks} from './networks.js';
 import {service} from './service.js';
 import {services} from './services.js';
 import {fact, isKnown} from './swarm.js';
+import {followUsage} from './usage.js';
 import {volumes} from './volumes.js';
 import {clock} from './words.js';
 
@@ -97,6 +98,7 @@ function update() {
     }
     shown = name;
     page.enter?.();
+    followUsage(page.usage, soon);
   }
   try {
     page.update(search.value.trim().toLowerCase());

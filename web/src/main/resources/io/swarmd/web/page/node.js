@@ -1,5 +1,6 @@
 // One node: its facts, free resources, tasks, and the effect of draining it.
 
+import {curves} from './curves.js';
 import {drain} from './drain.js';
 import {make, show, write} from './dom.js';
 import {isDown, taskName, tasksOn} from './facts.js';
@@ -7,6 +8,7 @@ import {eventList} from './events.js';
 import {condition, platform, role, room} from './nodes.js';
 import {swarm} from './swarm.js';
 import {taskTable, worstFirst} from './tasks.js';
+import {usage} from './usage.js';
 import {count, moment} from './words.js';
 
 /** Creates a list of facts; those without a value are left out. */
@@ -21,13 +23,15 @@ export function node(id) {
   const tasks = taskTable('node');
   const none = make('p', {class: 'nothing'}, 'No task is here.');
   const draining = drain(id);
+  const used = curves();
   const happened = eventList();
-  const here = make('div', {}, standing, details, draining.element, make('h2', {}, 'Tasks'), tasks.element, none,
+  const here = make('div', {}, standing, details, draining.element, used.element, make('h2', {}, 'Tasks'), tasks.element, none,
     make('h2', {}, 'Events'), happened.element);
   let shown = '';
 
   return {
     title: 'Node',
+    usage: {node: id},
     element: make('article', {}, title, here),
     update(search) {
       const node = swarm.nodes.get(id);
@@ -40,7 +44,8 @@ export function node(id) {
       write(standing, [role(node), condition(node) || 'takes tasks', count(all.length, 'task')].join(', '));
       standing.className = isDown(node) ? 'summary bad' : 'summary';
       const reserved = room(node);
-      const pairs = [['CPUs reserved', reserved.cpus], ['Memory reserved', reserved.memory], ['Platform', platform(node)],
+      const pairs = [['CPUs reserved', reserved.cpus], ['Memory reserved', reserved.memory],
+        ['Free disk space', node.diskFull ?? (node.diskFree && `${node.diskFree} or more`)], ['Platform', platform(node)],
         ['Address', node.address], ['Host name', node.host !== node.name && node.host], ['Docker Engine', node.engine],
         ['Labels', Object.entries(node.labels ?? {}).map(label => label.join('=')).join(', ')],
         ['Message', node.message], ['Joined', moment(node.made)], ['Id', node.id]];
@@ -49,6 +54,7 @@ export function node(id) {
         details.replaceChildren(...factList(pairs));
       }
       draining.update(node);
+      used.update(usage.nodes[id], all);
       tasks.update(worstFirst(all.filter(task => taskName(task).toLowerCase().includes(search))));
       show(none, all.length === 0);
       happened.update(one => one.node === id, search);

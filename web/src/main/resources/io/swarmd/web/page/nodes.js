@@ -5,7 +5,8 @@ import {color} from './colors.js';
 import {list, make, set, show, write} from './dom.js';
 import {facts, isDown, taskName, tasksOn} from './facts.js';
 import {fact} from './swarm.js';
-import {ago, count, cpus, memory, state} from './words.js';
+import {usage} from './usage.js';
+import {ago, count, cpus, memory, percent, size, state} from './words.js';
 
 const FEW_NODES = 12;
 const FEW_TASKS = 150;
@@ -20,6 +21,9 @@ export function condition(node) {
   }
   if (AVAILABILITY[node.availability]) {
     words.push(AVAILABILITY[node.availability]);
+  }
+  if (node.diskFull) {
+    words.push('disk full');
   }
   return words.join(', ');
 }
@@ -53,11 +57,11 @@ function create(node) {
   const parts = box.parts = {
     name: make('strong'), role: make('span', {class: 'role'}), condition: make('span', {class: 'condition'}),
     platform: make('span', {class: 'fine'}), cpus: meter(), memory: meter(), room: make('span', {class: 'fine'}),
-    canvas: make('canvas', {'aria-hidden': 'true'}), chips: make('span', {class: 'chips'}),
+    used: make('span', {class: 'fine used'}), canvas: make('canvas', {'aria-hidden': 'true'}), chips: make('span', {class: 'chips'}),
   };
   parts.link = make('a', {href: `#/node/${node.id}`},
     make('span', {class: 'node-head'}, parts.name, parts.role, parts.condition), parts.platform,
-    make('span', {class: 'meters'}, parts.cpus, parts.memory), parts.room, parts.canvas, parts.chips);
+    make('span', {class: 'meters'}, parts.cpus, parts.memory), parts.room, parts.used, parts.canvas, parts.chips);
   parts.canvas.addEventListener('pointermove', event => set(box, 'title', under(parts.canvas, tasksOn(node.id), event)));
   box.append(parts.link);
   return box;
@@ -88,8 +92,11 @@ function update(box, node, {roomy, width, chosen}) {
   fill(parts.memory, node.reservedMemory, node.memory);
   write(parts.platform, roomy ? platform(node) : '');
   write(parts.room, roomy ? `${reserved.cpus} CPUs, ${reserved.memory} reserved` : '');
+  const use = usage.nodes[node.id];
+  const used = use ? `${percent(use.cpus)} CPU, ${size(use.memory)} used` : '';
+  write(parts.used, roomy || !use ? used : `${percent(use.cpus)}, ${size(use.memory)}`);
   set(parts.link, 'aria-label', [node.name, role(node), condition(node), count(tasks.length, 'task'),
-    `${reserved.cpus} CPUs and ${reserved.memory} reserved`].filter(word => word).join(', '));
+    `${reserved.cpus} CPUs and ${reserved.memory} reserved`, used].filter(word => word).join(', '));
   show(parts.canvas, !roomy && tasks.length > 0);
   show(parts.chips, roomy);
   if (roomy) {

@@ -1,6 +1,7 @@
 // One service: its tasks, its update, why tasks are pending, past tasks and logs.
 
 import {ask} from './connection.js';
+import {curves} from './curves.js';
 import {make, show, write} from './dom.js';
 import {facts, taskName, tasksOf} from './facts.js';
 import {eventList} from './events.js';
@@ -10,6 +11,7 @@ import {scaling} from './scaling.js';
 import {replicas} from './services.js';
 import {fact, swarm} from './swarm.js';
 import {taskTable, worstFirst} from './tasks.js';
+import {usage} from './usage.js';
 import {versions} from './versions.js';
 import {waiting} from './waiting.js';
 import {ago, cpus, memory, moment} from './words.js';
@@ -72,16 +74,17 @@ export function service(id) {
   const about = make('dl');
   let addresses = {};
   const place = task => Object.values(addresses[task.id] ?? {}).join(', ');
-  const current = taskTable('service', place);
-  const past = taskTable('service');
+  const current = taskTable('service', {addresses: place});
+  const past = taskTable('service', {isPast: true});
+  const used = curves();
   const none = make('p', {class: 'nothing'}, 'No task is here now.');
   const noPast = make('p', {class: 'nothing'}, 'No task of it has ended.');
   const happened = eventList();
   const output = logs(id);
   const size = scaling(id);
   const had = versions(id);
-  const here = make('div', {}, standing, size.element, update.element, why.element, about, make('h2', {}, 'Tasks'),
-    current.element, none, output.element, make('h2', {}, 'Past tasks'), past.element, noPast,
+  const here = make('div', {}, standing, size.element, update.element, why.element, about, used.element,
+    make('h2', {}, 'Tasks'), current.element, none, output.element, make('h2', {}, 'Past tasks'), past.element, noPast,
     make('h2', {}, 'Versions'), had.element, make('h2', {}, 'Events'), happened.element);
   let shown = '';
   let known;
@@ -122,6 +125,7 @@ export function service(id) {
 
   return {
     title: 'Service',
+    usage: {service: id},
     element: make('article', {}, title, here),
     leave: () => output.close(),
     update(typed) {
@@ -139,6 +143,7 @@ export function service(id) {
       update.update(one);
       had.update(one);
       why.update(tasksOf(id));
+      used.update(usage.services[id], tasksOf(id));
       const pairs = details(one);
       if (shown !== String(pairs)) {
         shown = String(pairs);

@@ -4,8 +4,10 @@ import {color} from './colors.js';
 import {cells, list, make, show, table, write} from './dom.js';
 import {facts} from './facts.js';
 import {serviceFits} from './home.js';
+import {usage} from './usage.js';
+import {percent, size} from './words.js';
 
-const COLUMNS = ['Service', 'Runs', 'Image', 'Ports', 'Update'];
+const COLUMNS = ['Service', 'Runs', 'CPU', 'Memory', 'Image', 'Ports', 'Update'];
 const QUIET = new Set(['unknown', 'completed', 'rollback-completed']);
 
 /** Returns "3 of 5", and for jobs the completed tasks. */
@@ -34,7 +36,9 @@ function fill(row, service) {
   const now = facts.standing.get(service.id);
   row.name.firstChild.style.color = color(facts.colors.get(service.id));
   write(row.name.lastChild, shortName(service));
-  cells(row, COLUMNS, [row.name, replicas(service), service.image, (service.ports ?? []).join(', '),
+  const use = usage.services[service.id] ?? {};
+  cells(row, COLUMNS, [row.name, replicas(service), percent(use.cpus), size(use.memory), service.image,
+    (service.ports ?? []).join(', '),
     service.update && !QUIET.has(service.update) ? service.update.replace('-', ' ') : '']);
   row.classList.toggle('short', now.isShort);
 }
@@ -51,6 +55,7 @@ export function services() {
   const nothing = make('p', {class: 'nothing'});
   return {
     title: 'Services',
+    usage: {},
     element: make('article', {}, make('h1', {}, 'Services'), nothing, all),
     update(search) {
       const shown = facts.services.filter(service => serviceFits(service, search));

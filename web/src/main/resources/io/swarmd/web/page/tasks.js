@@ -4,7 +4,8 @@ import {color} from './colors.js';
 import {cells, list, make, set, show, table, write} from './dom.js';
 import {facts, nodeName, taskName} from './facts.js';
 import {swarm} from './swarm.js';
-import {ago, count, moment, state} from './words.js';
+import {usage} from './usage.js';
+import {ago, count, moment, percent, rate, size, state} from './words.js';
 
 /** Limit of rows in a table; users can search for others. */
 const MOST = 200;
@@ -24,6 +25,11 @@ function message(task) {
     .join(', ') || task.error || '';
 }
 
+function figures(task) {
+  const use = usage.tasks[task.id] ?? {};
+  return [percent(use.cpus), size(use.memory), rate(use.received), rate(use.sent)];
+}
+
 function nameCell(task, href) {
   const cell = make('a', {href}, make('i', {class: 'mark'}), make('span'));
   cell.firstChild.style.color = color(facts.colors.get(task.service));
@@ -35,9 +41,11 @@ function nameCell(task, href) {
  *
  * @param of "service" shows their nodes, "node" their services
  * @param addresses returns a task's addresses; without it there is no such column
+ * @param isPast whether the tasks have ended, and so use nothing
  */
-export function taskTable(of, addresses) {
-  const columns = ['Task', 'State', 'For', of === 'service' ? 'Node' : 'Image', ...addresses ? ['Address'] : [], 'Message'];
+export function taskTable(of, {addresses, isPast} = {}) {
+  const columns = ['Task', 'State', 'For', of === 'service' ? 'Node' : 'Image', ...addresses ? ['Address'] : [],
+    ...isPast ? [] : ['CPU', 'Memory', 'Net in', 'Net out'], 'Message'];
   const {element, body} = table(...columns);
   const more = make('p', {class: 'fine'});
   const place = task => (of === 'service' ? nodeName(task.node) : swarm.services.get(task.service)?.image ?? '');
@@ -46,7 +54,8 @@ export function taskTable(of, addresses) {
     row.name ??= nameCell(task, of !== 'service' ? `#/service/${task.service}` : task.node && `#/node/${task.node}`);
     set(row.name.firstChild, 'data-state', task.ends && task.state === 'running' ? 'ends' : task.state);
     write(row.name.lastChild, taskName(task));
-    cells(row, columns, [row.name, state(task), ago(task.since), place(task), ...addresses ? [addresses(task)] : [], message(task)]);
+    cells(row, columns, [row.name, state(task), ago(task.since), place(task), ...addresses ? [addresses(task)] : [],
+      ...isPast ? [] : figures(task), message(task)]);
     set(row.children[2], 'title', moment(task.since));
     set(row, 'data-state', task.state);
   }

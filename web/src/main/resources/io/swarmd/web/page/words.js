@@ -4,6 +4,7 @@ const NANOS = 1e9;
 const UNITS = [[86400, 'd'], [3600, 'h'], [60, 'min'], [1, 's']];
 const GIB = 1024 ** 3;
 const MIB = 1024 ** 2;
+const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
 
 /** Formats a duration in its largest unit: "3 min". */
 export function span(seconds) {
@@ -34,6 +35,24 @@ export function cpus(nanos) {
 export function memory(bytes) {
   const amount = bytes ?? 0;
   return amount >= GIB ? `${Math.round(amount / GIB * 10) / 10} GiB` : `${Math.round(amount / MIB)} MiB`;
+}
+
+/** Formats processors in percent of one, as "docker stats" does. Like the next two, it gives a dash for what was not measured. */
+export function percent(processors) {
+  return processors === undefined ? '-' : `${Number((processors * 100).toFixed(processors < 0.1 ? 1 : 0))}%`;
+}
+
+/** Formats bytes in their largest unit: "1.5 KiB". */
+export function size(bytes) {
+  if (bytes === undefined) {
+    return '-';
+  }
+  const power = Math.max(0, BYTE_UNITS.findLastIndex((unit, at) => bytes >= 1024 ** at));
+  return `${Number((bytes / 1024 ** power).toFixed(1))} ${BYTE_UNITS[power]}`;
+}
+
+export function rate(bytesPerSecond) {
+  return bytesPerSecond === undefined ? '-' : `${size(bytesPerSecond)}/s`;
 }
 
 /** Formats "1 task", "2 tasks". */

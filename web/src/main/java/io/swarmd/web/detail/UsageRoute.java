@@ -1,0 +1,68 @@
+package io.swarmd.web.detail;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.v1.ListUsageRequest;
+import io.swarmd.api.v1.ListUsageResponse;
+import io.swarmd.api.v1.UsageOf;
+import io.swarmd.api.v1.UsageRates;
+import io.swarmd.dockerapi.cluster.Managers;
+import io.swarmd.dockerapi.http.Call;
+import io.swarmd.dockerapi.http.Routes;
+import java.util.List;
+
+/** What services and nodes use. For one service or node, also what each of its tasks uses, and its last 15 minutes. */
+public record UsageRoute(Managers managers) {
+
+  public void routes(Routes routes) {
+    routes.get("/api/usage", new ManagerAnswers(this::usage));
+  }
+
+  private ObjectNode usage(Call call) {
+    String service = call.text("service");
+    String node = call.text("node");
+    boolean ofOne = !service.isEmpty() || !node.isEmpty();
+    ListUsageResponse usage =
+        ask(ListUsageRequest.newBuilder().setServiceId(service).setNodeId(node).setTasks(ofOne).setHistory(ofOne).build());
+    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+    byId(answer.putObject("services"), usage.getServicesList());
+    byId(answer.putObject("nodes"), usage.getNodesList());
+    byId(answer.putObject("tasks"), usage.getTasksList());
+    ArrayNode history = answer.putArray("history");
+    usage.getHistoryList().forEach(point ->
+        figures(history.addObject().put("ago", point.getSecondsAgo()).put("tasks", point.getTasks()), point.getUse()));
+    return answer;
+  }
+
+  private ListUsageResponse ask(ListUsageRequest request) {
+    try {
+      return managers.usage().listUsage(request);
+    } catch (StatusRuntimeException refused) {
+      throw refused.getStatus().getCode() != Status.Code.UNIMPLEMENTED ? refused
+          : refused.getStatus().withDescription("the leader is of an earlier release").asRuntimeException();
+    }
+  }
+
+  private static void byId(ObjectNode json, List<UsageOf> all) {
+    all.forEach(one -> figures(json.putObject(one.getId()).put("tasks", one.getTasks()), one.getUse()));
+  }
+
+  /** Leaves out what was not measured, so that the page does not show it as 0. */
+  private static void figures(ObjectNode json, UsageRates use) {
+    if (use.hasCpus()) {
+      json.put("cpus", use.getCpus());
+    }
+    if (use.hasMemoryBytes()) {
+      json.put("memory", use.getMemoryBytes());
+    }
+    if (use.hasReceived()) {
+      json.put("received", Math.round(use.getReceived()));
+    }
+    if (use.hasSent()) {
+      json.put("sent", Math.round(use.getSent()));
+    }
+  }
+}
