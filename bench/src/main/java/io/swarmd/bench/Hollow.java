@@ -169,6 +169,13 @@ public final class Hollow implements Runnable {
     Idling.run(bench, Duration.ofSeconds(seconds));
   }
 
+  @Command(name = "loops", description = "Do nothing for a while, then with schedules, with tasks, and with their usage figures.")
+  void loops(@Option(names = "--seconds", defaultValue = "60") int seconds,
+      @Option(names = "--schedules", defaultValue = "1000") int schedules,
+      @Option(names = "--tasks", defaultValue = "10000") int tasks) {
+    Idling.loops(bench, name(), schedules, tasks, Duration.ofSeconds(seconds));
+  }
+
   /** The options of all workloads. They may stand before or after the name of a workload. */
   static final class HollowOptions {
 

@@ -79,6 +79,8 @@ class AuthorizationWalkTest {
       Map.entry("swarmd.v1.Farewell", Access.WORKERS_TOO),
       Map.entry("swarmd.v1.Waiting", Access.MANAGERS),
       Map.entry("swarmd.v1.Capacity", Access.MANAGERS),
+      Map.entry("swarmd.v1.UsageReports", Access.WORKERS_TOO),
+      Map.entry("swarmd.v1.Usage", Access.MANAGERS),
       Map.entry("swarmd.v1.Replica", Access.MANAGERS));
 
   /** Called by other nodes only. */

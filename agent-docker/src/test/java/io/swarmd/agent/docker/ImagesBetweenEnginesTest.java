@@ -175,8 +175,10 @@ class ImagesBetweenEnginesTest {
     build("a", EngineImage.NAME, "chained:1", BIG);
     ImageDescription image = nodes.describe("a", "chained:1", false);
     Part layer = new Manifest(image.getMediaType(), image.getManifest().toStringUtf8()).parts().getLast();
-    ImagePermit.Builder permit = ImagePermit.newBuilder().setImageDigest(image.getDigest()).setPermit(ByteString.copyFromUtf8("c"));
-    assertThatThrownBy(() -> nodes.ask("b", ImageCall.newBuilder().setPermit(permit).build())).hasMessageContaining("on this node");
+    ImagePermit.Builder permit =
+        ImagePermit.newBuilder().setImageDigest(image.getDigest()).setPermit(ByteString.copyFromUtf8("c"));
+    assertThatThrownBy(() -> nodes.ask("b", ImageCall.newBuilder().setPermit(permit).build()))
+        .hasMessageContaining("on this node");
     nodes.ask("b", ImageCall.newBuilder().setPermit(permit.setStillReceives(true)).build());
     FutureTask<byte[]> read = new FutureTask<>(() -> nodes.ask("b", ImageCall.newBuilder().setRead(ReadImageRequest.newBuilder()
         .setImageDigest(image.getDigest()).setDigest(layer.digest()).setPermit(permit.getPermit())).build()));

@@ -13,12 +13,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The simulated workers of this process. Thread-safe. */
 public final class Fleet implements AutoCloseable {
 
+  private static final long USAGE_MILLIS = 10_000;
   private static final int CPUS = 64;
   private static final long MEMORY_BYTES = 1L << 40;
 
@@ -80,6 +82,15 @@ public final class Fleet implements AutoCloseable {
 
   public int size() {
     return workers.size();
+  }
+
+  /** Has the workers report usage from now on, as agents do: every ten seconds, each at another moment. */
+  public void reportUsage() {
+    int number = 0;
+    for (HollowWorker worker : workers) {
+      timers.scheduleAtFixedRate(
+          worker::reportUsage, USAGE_MILLIS * number++ / workers.size(), USAGE_MILLIS, TimeUnit.MILLISECONDS);
+    }
   }
 
   /** Resets all counts. */

@@ -20,6 +20,9 @@ import io.swarmd.api.UpdateTaskStatusRequest;
 import io.swarmd.api.UpdateTaskStatusRequest.TaskStatusUpdate;
 import io.swarmd.api.UpdateTaskStatusResponse;
 import io.swarmd.api.WeightedPeer;
+import io.swarmd.api.v1.ReportUsageRequest;
+import io.swarmd.api.v1.ReportUsageResponse;
+import io.swarmd.api.v1.UsageReportsGrpc;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.NodeChannels;
 import java.time.Instant;
@@ -86,6 +89,17 @@ final class HollowWorker implements AutoCloseable {
 
   synchronized int knownTasks() {
     return reports.known();
+  }
+
+  /** Sends counters that grow with the clock. */
+  synchronized void reportUsage() {
+    if (channel != null) {
+      long now = System.nanoTime();
+      ReportUsageRequest.Builder report = ReportUsageRequest.newBuilder().setClockNanos(now);
+      reports.reached.keySet().forEach(taskId -> report.addTasksBuilder().setTaskId(taskId).setCpuNanos(now / 10)
+          .setMemoryBytes(1 << 26).setMemoryWithCacheBytes(1 << 27).setReceivedBytes(now >> 16).setSentBytes(now >> 16));
+      UsageReportsGrpc.newStub(channel).report(report.build(), new Stream<ReportUsageResponse>(channel, taken -> { }));
+    }
   }
 
   private void open() {

@@ -1,6 +1,9 @@
 package io.swarmd.bench.workload;
 
+import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.bench.cluster.Polling;
+import io.swarmd.bench.cluster.Services;
 import io.swarmd.bench.measure.Measurement;
 import io.swarmd.bench.measure.Meter;
 import java.time.Duration;
@@ -9,16 +12,54 @@ import java.time.Duration;
 public final class Idling {
 
   private static final Duration LOOK = Duration.ofMillis(100);
+  private static final Duration LIMIT = Duration.ofMinutes(10);
 
   private Idling() {}
 
   public static void run(Bench bench, Duration span) {
+    run(bench, "idle with " + bench.fleet().size() + " workers", span);
+  }
+
+  /**
+   * Measures what schedules and usage figures cost, each against the step before it.
+   *
+   * @param name begins the names of the services that are created; must be unused
+   */
+  public static void loops(Bench bench, String name, int schedules, int tasks, Duration span) {
+    run(bench, span);
+    for (int number = 0; number < schedules; number++) {
+      ServiceSpec.Builder nightly = Services.replicated(name + "-nightly-" + number, 1).toBuilder();
+      nightly.getAnnotationsBuilder().putLabels("swarmd.schedule", "0 3 1 1 *");
+      create(bench, nightly.build());
+    }
+    settled(bench, "and " + schedules + " services with a schedule", span);
+    String id = create(bench, Services.replicated(name, tasks));
+    Polling.until(tasks + " tasks RUNNING", LOOK, LIMIT, () -> bench.cluster().running(id) >= tasks);
+    settled(bench, "and " + tasks + " tasks", span);
+    bench.fleet().reportUsage();
+    settled(bench, "and their usage figures", span);
+  }
+
+  private static String create(Bench bench, ServiceSpec spec) {
+    return bench.cluster().control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build()).getService().getId();
+  }
+
+  /** The manager's compiler goes on working after a change. */
+  private static void settled(Bench bench, String title, Duration span) {
+    pass(span.dividedBy(2));
+    run(bench, title, span);
+  }
+
+  private static void pass(Duration span) {
     long end = System.nanoTime() + span.toNanos();
-    Meter meter = bench.meter();
     Polling.until("the end of the wait", LOOK, span.multipliedBy(2), () -> System.nanoTime() >= end);
+  }
+
+  private static void run(Bench bench, String title, Duration span) {
+    Meter meter = bench.meter();
+    pass(span);
     double seconds = meter.seconds();
-    Measurement measured = meter.into(
-        Measurement.of("idle with " + bench.fleet().size() + " workers").with("s", seconds));
+    Measurement measured = meter.into(Measurement.of(title).with("s", seconds));
     Number used = measured.figures().getOrDefault("manager_cpu_s", 0);
     bench.report(measured.with("manager_cpu_percent", used.doubleValue() / seconds * 100));
   }

@@ -10,11 +10,12 @@ public enum Port {
   CONTROL_SOCKET(Set.of("docker.swarmkit.v1.Control", "docker.swarmkit.v1.Logs", "docker.swarmkit.v1.Dispatcher",
       "docker.swarmkit.v1.CA", "docker.swarmkit.v1.NodeCA", "docker.swarmkit.v1.ResourceAllocator",
       "docker.swarmkit.v1.LogBroker", "swarmd.v1.Waiting", "swarmd.v1.Capacity",
-      "swarmd.v1.ConnectionRequests", "swarmd.v1.ImageSources")),
+      "swarmd.v1.ConnectionRequests", "swarmd.v1.ImageSources", "swarmd.v1.UsageReports", "swarmd.v1.Usage")),
 
   REMOTE(Set.of("docker.swarmkit.v1.CA", "docker.swarmkit.v1.NodeCA", "docker.swarmkit.v1.Dispatcher",
       "docker.swarmkit.v1.LogBroker", "docker.swarmkit.v1.ResourceAllocator", "docker.swarmkit.v1.RaftMembership",
-      "swarmd.v1.Farewell", "swarmd.v1.ConnectionRequests", "swarmd.v1.ImageSources"));
+      "swarmd.v1.Farewell", "swarmd.v1.ConnectionRequests", "swarmd.v1.ImageSources", "swarmd.v1.UsageReports",
+      "swarmd.v1.Usage"));
 
   private final Set<String> forwarded;
 

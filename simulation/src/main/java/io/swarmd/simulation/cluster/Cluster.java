@@ -22,6 +22,7 @@ import io.swarmd.ca.bootstrap.ClusterSettings;
 import io.swarmd.ca.bootstrap.FirstObjects;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.network.NetworkFeed;
+import io.swarmd.dispatcher.usage.UsageTracker;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.simulation.certificate.NodeCertificate;
 import io.swarmd.simulation.certificate.SimulatedIssuer;
@@ -167,6 +168,11 @@ public class Cluster implements Managers {
   @Override
   public Optional<NetworkFeed> networks(String place) {
     return at(place).networks();
+  }
+
+  @Override
+  public Optional<UsageTracker> usage(String place) {
+    return at(place).usage();
   }
 
   private SimulatedManager at(String place) {

@@ -10,6 +10,7 @@ import io.swarmd.controlapi.ControlService;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.network.NetworkFeed;
 import io.swarmd.dispatcher.network.NetworkLimits;
+import io.swarmd.dispatcher.usage.UsageTracker;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SimulatedEnvironment;
@@ -40,7 +41,7 @@ public final class SimulatedManager {
 
   /** The parts that are lost in a crash. */
   private record Running(ProcessEnvironment process, LocalStore store, Leadership leadership, ControlService control,
-      NetworkFeed networks, NodeCertificateService certificates) {}
+      NetworkFeed networks, NodeCertificateService certificates, UsageTracker usage) {}
 
   SimulatedManager(SimulatedEnvironment machine, SimulatedGroup group, int member, ManagerGroup members,
       DriverControllers drivers, Observer observer) {
@@ -76,7 +77,7 @@ public final class SimulatedManager {
         new ControlService(process, observer.storeOf("control-api", store), members, Runnable::run);
     NetworkFeed networks = new NetworkFeed(process, store, NetworkLimits.standard());
     running = Optional.of(new Running(process, store, leadership, control, networks,
-        new NodeCertificateService(store, process)));
+        new NodeCertificateService(store, process), new UsageTracker(process, store)));
     observer.managerStarted(store);
   }
 
@@ -110,6 +111,11 @@ public final class SimulatedManager {
 
   Optional<NetworkFeed> networks() {
     return running.map(Running::networks);
+  }
+
+  /** What nodes have reported to this manager, while it runs. */
+  public Optional<UsageTracker> usage() {
+    return running.map(Running::usage);
   }
 
   /** Handles a node's request for a new certificate. */

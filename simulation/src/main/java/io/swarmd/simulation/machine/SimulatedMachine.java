@@ -7,16 +7,19 @@ import io.swarmd.api.EncryptionKey;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.simulation.observe.Observer;
 import io.swarmd.simulation.storage.MachineDisks;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * A machine whose tasks take time to prepare, start and stop, and fail or end at random. When the agent is killed, tasks keep
@@ -35,6 +38,7 @@ public final class SimulatedMachine implements TaskExecutor {
   private NodeDescription description;
   private final TreeMap<String, SimulatedTask> tasks = new TreeMap<>();
   private TaskBehavior behavior = TaskBehavior.ROUGH;
+  private Optional<Function<Task, Optional<TaskCounters>>> meter = Optional.empty();
 
   /** @param description hardware and software of the machine */
   public SimulatedMachine(
@@ -54,6 +58,15 @@ public final class SimulatedMachine implements TaskExecutor {
 
   public void behavior(TaskBehavior now) {
     behavior = now;
+  }
+
+  /** Has the tasks that come from now on measured. Without this they report nothing, which keeps long simulations quick. */
+  public void measure(Function<Task, Optional<TaskCounters>> counters) {
+    meter = Optional.of(counters);
+  }
+
+  Optional<Function<Task, Optional<TaskCounters>>> meter() {
+    return meter;
   }
 
   TaskBehavior behavior() {

@@ -5,6 +5,7 @@ import io.swarmd.agent.exec.TaskController;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.TaskCounters;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -175,6 +176,16 @@ public final class SimulatedTask implements TaskController {
     phase = Phase.ENDED;
     machine.forget(task.getId());
     return done();
+  }
+
+  @Override
+  public boolean isMeasured() {
+    return machine.meter().isPresent();
+  }
+
+  @Override
+  public Optional<TaskCounters> counters() {
+    return machine.meter().filter(meter -> isRunning()).flatMap(meter -> meter.apply(task));
   }
 
   private static CompletableFuture<Void> done() {

@@ -7,6 +7,7 @@ import io.swarmd.api.IssueNodeCertificateResponse;
 import io.swarmd.api.UpdateTaskStatusRequest;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.network.NetworkFeed;
+import io.swarmd.dispatcher.usage.UsageTracker;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,6 +22,11 @@ public interface Managers {
 
   /** The network feed of a manager, which need not be the leader; empty if it does not run. */
   Optional<NetworkFeed> networks(String place);
+
+  /** What a manager knows of the tasks' usage; empty if it does not run. */
+  default Optional<UsageTracker> usage(String place) {
+    return Optional.empty();
+  }
 
   /** Requests a new certificate for a node from the certificate authority on the leader. */
   void requestCertificate(

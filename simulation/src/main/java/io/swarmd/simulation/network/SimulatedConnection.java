@@ -25,6 +25,8 @@ import io.swarmd.api.UpdateTaskStatusResponse;
 import io.swarmd.api.UpdateVolumeStatusRequest;
 import io.swarmd.api.UpdateVolumeStatusResponse;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.api.v1.ReportUsageRequest;
+import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.WatchNetworksRequest;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.service.Refusals;
@@ -186,6 +188,12 @@ final class SimulatedConnection implements DispatcherClient, AuthorityClient {
             call.answer(UpdateVolumeStatusResponse.getDefaultInstance());
           }
         }));
+  }
+
+  @Override
+  public Call reportUsage(ReportUsageRequest request, StreamObserver<ReportUsageResponse> answer) {
+    return unary(answer, (dispatcher, place, call) -> managers.usage(place).orElseThrow().report(nodeId, request)
+        .thenRun(() -> call.answer(ReportUsageResponse.getDefaultInstance())));
   }
 
   @Override

@@ -20,6 +20,8 @@ import io.swarmd.dispatcher.network.NetworkLimits;
 import io.swarmd.dispatcher.network.NetworksService;
 import io.swarmd.dispatcher.service.CurrentDispatcher;
 import io.swarmd.dispatcher.service.DispatcherService;
+import io.swarmd.dispatcher.usage.UsageServices;
+import io.swarmd.dispatcher.usage.UsageTracker;
 import io.swarmd.identity.external.CfsslAuthorities;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.HostAndPort;
@@ -80,6 +82,7 @@ final class ManagerParts implements AutoCloseable {
   private final CfsslAuthorities externals;
   private final WatchService watches;
   private final NetworkFeed networks;
+  private final UsageTracker usage;
   /** For loops that one change wakes together: they share a thread while they have little to do. */
   private final Environment together;
 
@@ -108,6 +111,7 @@ final class ManagerParts implements AutoCloseable {
       }
     });
     this.networks = new NetworkFeed(together, store, NetworkLimits.standard());
+    this.usage = new UsageTracker(lasting, store);
     this.membership = new Membership(environment, store, group, new ChannelHealthProbe(
         address -> NodeChannels.toManager(self.identity(), address).build()));
   }
@@ -126,6 +130,8 @@ final class ManagerParts implements AutoCloseable {
         new NetworksService(networks, workers),
         new WaitingService(store, workers),
         new CapacityService(store, workers),
+        UsageServices.reports(usage),
+        UsageServices.lists(usage),
         new BackupService(environment, store::view,
             () -> group.members().stream().map(ManagerGroup.Member::address).toList(), barrier, workers));
   }

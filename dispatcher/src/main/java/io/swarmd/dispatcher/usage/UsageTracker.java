@@ -1,0 +1,181 @@
+package io.swarmd.dispatcher.usage;
+
+import io.swarmd.api.Task;
+import io.swarmd.api.v1.ListUsageRequest;
+import io.swarmd.api.v1.ListUsageResponse;
+import io.swarmd.api.v1.ReportUsageRequest;
+import io.swarmd.api.v1.TaskCounters;
+import io.swarmd.api.v1.UsageOf;
+import io.swarmd.api.v1.UsagePoint;
+import io.swarmd.loop.Environment;
+import io.swarmd.loop.EventLoop;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.store.Store;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Keeps the latest figures of each task, and 15 minutes of sums for each service and node (dispatch sheet, 14.2). Nodes report to
+ * the leader only, so on other managers the figures expire. Thread-safe; its state belongs to one event loop.
+ */
+public final class UsageTracker {
+
+  private static final Duration STEP = Duration.ofSeconds(10);
+  /** Two reports may get lost. */
+  private static final Duration EXPIRY = Duration.ofSeconds(35);
+  private static final Duration HISTORY = Duration.ofMinutes(15);
+
+  private final Environment environment;
+  private final EventLoop loop;
+  private final Store store;
+  private final Map<String, NodeReport> nodes = new HashMap<>();
+  private final Curves serviceCurves = new Curves();
+  private final Curves nodeCurves = new Curves();
+  private boolean scheduled;
+
+  /**
+   * The last report of a node.
+   *
+   * @param clockNanos by the node's clock
+   * @param heardNanos by this manager's
+   */
+  private record NodeReport(long clockNanos, long heardNanos, Map<String, Measured> tasks) {}
+
+  private record Measured(String taskId, String serviceId, String nodeId, TaskCounters counters, Rates rates) {}
+
+  /** @param environment closes the tracker's loop when the manager ends */
+  public UsageTracker(Environment environment, Store store) {
+    this.environment = environment;
+    this.loop = environment.newLoop("usage");
+    this.store = store;
+  }
+
+  /** Takes a node's report. Figures of tasks that are not the node's are ignored. */
+  public CompletableFuture<Void> report(String nodeId, ReportUsageRequest report) {
+    return CompletableFuture.runAsync(() -> take(nodeId, report), loop);
+  }
+
+  private void take(String nodeId, ReportUsageRequest report) {
+    NodeReport last = nodes.getOrDefault(nodeId, new NodeReport(report.getClockNanos(), 0, Map.of()));
+    long passed = report.getClockNanos() - last.clockNanos();
+    if (passed == 0 && !last.tasks().isEmpty()) {
+      return; // a manager has repeated the call
+    }
+    StoreView view = store.view();
+    Map<String, Measured> tasks = HashMap.newHashMap(report.getTasksCount());
+    for (TaskCounters counters : report.getTasksList()) {
+      view.get(Table.TASK, counters.getTaskId()).filter(task -> task.getNodeId().equals(nodeId)).ifPresent(task ->
+          tasks.put(task.getId(), measured(task, last.tasks().get(task.getId()), counters, passed)));
+    }
+    nodes.put(nodeId, new NodeReport(report.getClockNanos(), environment.monotonicNanos(), tasks));
+    schedule();
+  }
+
+  private static Measured measured(Task task, Measured before, TaskCounters counters, long passedNanos) {
+    return new Measured(task.getId(), task.getServiceId(), task.getNodeId(), counters,
+        before == null ? Rates.between(counters, counters, 0) : Rates.between(before.counters(), counters, passedNanos));
+  }
+
+  private void schedule() {
+    if (!scheduled) {
+      scheduled = true;
+      loop.schedule(STEP, this::step);
+    }
+  }
+
+  /** Every figure has changed since the last step. Without figures and curves there is no timer. */
+  private void step() {
+    scheduled = false;
+    long now = environment.monotonicNanos();
+    nodes.values().removeIf(report -> isExpired(report, now));
+    List<Measured> tasks = current(nodes.values().stream(), "", now);
+    serviceCurves.add(sums(tasks, Measured::serviceId), now);
+    nodeCurves.add(sums(tasks, Measured::nodeId), now);
+    if (!nodes.isEmpty() || !nodeCurves.isEmpty()) {
+      schedule();
+    }
+  }
+
+  private static boolean isExpired(NodeReport report, long nowNanos) {
+    return nowNanos - report.heardNanos() > EXPIRY.toNanos();
+  }
+
+  /** Leaves out tasks that have ended since their node reported. */
+  private List<Measured> current(Stream<NodeReport> reports, String serviceId, long nowNanos) {
+    StoreView view = store.view();
+    return reports.filter(report -> !isExpired(report, nowNanos)).flatMap(report -> report.tasks().values().stream())
+        .filter(task -> serviceId.isEmpty() || serviceId.equals(task.serviceId()))
+        .filter(task -> view.get(Table.TASK, task.taskId()).filter(stored -> !TaskStates.terminal(stored)).isPresent()).toList();
+  }
+
+  private static Map<String, Rates> sums(Collection<Measured> tasks, Function<Measured, String> key) {
+    Map<String, Rates> sums = new HashMap<>();
+    tasks.forEach(task -> sums.merge(key.apply(task), task.rates(), Rates::plus));
+    return sums;
+  }
+
+  public CompletableFuture<ListUsageResponse> list(ListUsageRequest request) {
+    return CompletableFuture.supplyAsync(() -> answer(request), loop);
+  }
+
+  private ListUsageResponse answer(ListUsageRequest request) {
+    long now = environment.monotonicNanos();
+    List<Measured> tasks = current(
+        request.getNodeId().isEmpty() ? nodes.values().stream() : Stream.ofNullable(nodes.get(request.getNodeId())),
+        request.getServiceId(), now);
+    ListUsageResponse.Builder answer = ListUsageResponse.newBuilder()
+        .addAllServices(rows(tasks, Measured::serviceId)).addAllNodes(rows(tasks, Measured::nodeId));
+    if (request.getTasks()) {
+      answer.addAllTasks(rows(tasks, Measured::taskId));
+    }
+    if (request.getHistory()) {
+      answer.addAllHistory(request.getServiceId().isEmpty()
+          ? nodeCurves.points(request.getNodeId(), now) : serviceCurves.points(request.getServiceId(), now));
+    }
+    return answer.build();
+  }
+
+  private static List<UsageOf> rows(Collection<Measured> tasks, Function<Measured, String> key) {
+    return sums(tasks, key).entrySet().stream().sorted(Map.Entry.comparingByKey()).map(sum ->
+        UsageOf.newBuilder().setId(sum.getKey()).setTasks(sum.getValue().tasks()).setUse(sum.getValue().toWire()).build())
+        .toList();
+  }
+
+  /** The sums of the last 15 minutes, by service or by node. */
+  private static final class Curves {
+
+    private record Point(long nanos, Rates rates) {}
+
+    private final Map<String, Deque<Point>> curves = new HashMap<>();
+
+    void add(Map<String, Rates> sums, long nowNanos) {
+      sums.forEach((id, rates) -> curves.computeIfAbsent(id, none -> new ArrayDeque<>()).add(new Point(nowNanos, rates)));
+      curves.values().removeIf(curve -> {
+        while (!curve.isEmpty() && nowNanos - curve.getFirst().nanos() >= HISTORY.toNanos()) {
+          curve.removeFirst();
+        }
+        return curve.isEmpty();
+      });
+    }
+
+    boolean isEmpty() {
+      return curves.isEmpty();
+    }
+
+    List<UsagePoint> points(String id, long nowNanos) {
+      return Stream.ofNullable(curves.get(id)).flatMap(Deque::stream).map(point -> UsagePoint.newBuilder()
+          .setSecondsAgo((int) Duration.ofNanos(nowNanos - point.nanos()).toSeconds())
+          .setTasks(point.rates().tasks()).setUse(point.rates().toWire()).build()).toList();
+    }
+  }
+}
