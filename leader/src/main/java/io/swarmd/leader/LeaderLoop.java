@@ -18,7 +18,9 @@ import io.swarmd.orchestrator.dependency.ChangedData;
 import io.swarmd.orchestrator.enforcer.ConstraintEnforcer;
 import io.swarmd.orchestrator.enforcer.VolumeEnforcer;
 import io.swarmd.orchestrator.reaper.TaskReaper;
+import io.swarmd.orchestrator.schedule.ExecJobs;
 import io.swarmd.orchestrator.schedule.Schedules;
+import io.swarmd.orchestrator.schedule.TaskCommands;
 import io.swarmd.orchestrator.startorder.StartGate;
 import io.swarmd.scheduler.Scheduler;
 import io.swarmd.store.ControlLoop;
@@ -48,9 +50,10 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
    * @param issuers sign certificates where the cluster has a key
    * @param authorities sign them where it leaves that to others
    * @param drivers make cluster volumes
+   * @param commands runs commands in tasks
    */
   public record Settings(SecureRandom secrets, Duration networkKeyPeriod, CertificateIssuer.Source issuers,
-      ExternalAuthorities authorities, AllocatorSettings allocation, DriverControllers drivers) {}
+      ExternalAuthorities authorities, AllocatorSettings allocation, DriverControllers drivers, TaskCommands commands) {}
 
   /**
    * All control loops of the leader. A new one is added here: managers and the simulation run this list.
@@ -73,6 +76,7 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
         new LeaderLoop("orchestrator", shared, () -> new TaskOrchestrator(own)),
         new LeaderLoop("reaper", shared, TaskReaper::new),
         new LeaderLoop("schedules", shared, Schedules::new),
+        new LeaderLoop("exec-jobs", shared, () -> new ExecJobs(settings.commands())),
         new LeaderLoop("start-gate", shared, StartGate::new),
         new LeaderLoop("changed-data", shared, ChangedData::new),
         new LeaderLoop("enforcer", shared, ConstraintEnforcer::new),

@@ -149,6 +149,12 @@ public final class LoopRig {
     inFlight.addAll(units);
   }
 
+  /** Calls the loop as its waker would. */
+  public LoopRig wake() {
+    take(loop.onTimer(state, now));
+    return this;
+  }
+
   /** Advances the clock by a moment without running timers. */
   public void tick() {
     now = now.plusMillis(1);

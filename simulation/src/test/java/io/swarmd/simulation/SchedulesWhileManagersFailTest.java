@@ -3,12 +3,16 @@ package io.swarmd.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.simulation.cluster.CheckedCluster;
+import io.swarmd.simulation.cluster.Cluster;
 import io.swarmd.simulation.cluster.SimulatedManager;
 import io.swarmd.simulation.network.Conditions;
+import io.swarmd.simulation.observe.Observer;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.LogFaults;
 import java.time.Duration;
@@ -45,6 +49,50 @@ class SchedulesWhileManagersFailTest {
       }
     }
     assertThat(failures).isEmpty();
+  }
+
+  /** Leaders are lost within moments of each planned time: before, while and after they write it. */
+  @Test
+  @Tag("looks-after-itself-12")
+  void aCommandRunsAtMostOnceForEachTimeWhileLeadersAreLost() {
+    Map<Long, Integer> runs = new HashMap<>();
+    SimulatedEnvironment time = new SimulatedEnvironment(12);
+    Observer counter = new Observer() {
+      @Override
+      public void commandRuns(String taskId, String job) {
+        runs.merge(time.now().getEpochSecond() / 60, 1, Integer::sum);
+      }
+    };
+    NodeDescription.Builder machine = NodeDescription.newBuilder();
+    machine.getEngineBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "docker");
+    Cluster swarm = new Cluster(time, 3, nodeId -> machine.setHostname(nodeId).build(), LogFaults.WILD, counter);
+    swarm.addWorker("w1");
+    swarm.start();
+    ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+    spec.getAnnotationsBuilder().setName("db");
+    spec.getReplicatedBuilder().setReplicas(2);
+    spec.getTaskBuilder().getContainerBuilder().setImage("db").putLabels("ofelia.enabled", "true")
+        .putLabels("ofelia.job-exec.tidy.schedule", "* * * * *").putLabels("ofelia.job-exec.tidy.command", "tidy");
+    Random random = new Random(12);
+    int minutes = 100;
+    for (int minute = 0; minute < minutes; minute++) {
+      swarm.leader().flatMap(SimulatedManager::control).filter(control -> runs.isEmpty()).ifPresent(control ->
+          control.createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), new Answers().then(done -> { })));
+      time.runFor(Duration.ofMillis(60_000 - time.now().toEpochMilli() % 60_000 - 2 + random.nextInt(1 << random.nextInt(9))));
+      SimulatedManager lost = swarm.leader().orElse(swarm.managers().getFirst());
+      if (random.nextBoolean()) {
+        swarm.crash(lost);
+      } else {
+        swarm.group().isolate(lost.member());
+      }
+      swarm.group().elect((lost.member() + 1) % 3);
+      time.runFor(Duration.ofSeconds(10));
+      swarm.start(lost);
+      swarm.group().heal(lost.member());
+      time.runFor(Duration.ofSeconds(10));
+    }
+    assertThat(runs.values()).containsOnly(1);
+    assertThat(runs.size()).as("only times whose write was under way are lost").isBetween(minutes / 2, minutes - 3);
   }
 
   private static int count() {

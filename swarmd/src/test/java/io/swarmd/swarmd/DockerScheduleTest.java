@@ -3,10 +3,22 @@ package io.swarmd.swarmd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ListValue;
+import com.google.protobuf.util.JsonFormat;
+import io.swarmd.api.ControlGrpc;
+import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.GetResourceRequest;
+import io.swarmd.api.ListTasksRequest;
+import io.swarmd.api.RemoveServiceRequest;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.CommandEnd;
+import io.swarmd.model.schedule.ExecRuns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -52,6 +64,74 @@ class DockerScheduleTest {
       assertThat(replicas(node)).isEqualTo("5/5");
       assertThat(node.output("service", "ps", "--format", "{{.Image}}", "web").lines()).hasSize(5).containsOnly("img:2");
     }
+  }
+
+  @Test
+  @Tag("looks-after-itself-12")
+  void aCommandOfOfeliaRunsInOneTask() throws IOException {
+    Path base = LocalSwarm.temporaryDirectory();
+    try (LocalSwarm swarm = new LocalSwarm(base)) {
+      swarm.start("m1", "--executor", "process");
+      await().atMost(PATIENCE).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
+      ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+      spec.getAnnotationsBuilder().setName("db");
+      spec.getReplicatedBuilder().setReplicas(2);
+      spec.getTaskBuilder().getContainerBuilder().setImage("host").addAllCommand(List.of("sleep", "100"))
+          .addEnv("SLOT={{.Task.Slot}}").putLabels("ofelia.enabled", "true")
+          .putLabels("ofelia.job-exec.tidy.schedule", "@every 2s").putLabels("ofelia.job-exec.tidy.environment", "WHAT=full")
+          .putLabels("ofelia.job-exec.tidy.command", "sh -c 'seq 1000; echo $WHAT in $SLOT; exit 3'");
+      ControlGrpc.ControlBlockingStub control = swarm.control("m1");
+      String id = control.createService(CreateServiceRequest.newBuilder().setSpec(spec).build()).getService().getId();
+      GetResourceRequest runs = GetResourceRequest.newBuilder().setResourceId(ExecRuns.resourceId(id)).build();
+      try {
+        CommandEnd end = await().atMost(PATIENCE).ignoreExceptions().until(
+            () -> ExecRuns.read(control.getResource(runs).getResource()).getFirst().getEnd(),
+            last -> last.getOutput().endsWith("full in 1\n"));
+        assertThat(end.getExitCode()).isEqualTo(3);
+        assertThat(end.getOutput()).hasSize(1024);
+      } finally {
+        control.removeService(RemoveServiceRequest.newBuilder().setServiceId(id).build());
+        await().atMost(PATIENCE).until(() -> control.listTasks(ListTasksRequest.getDefaultInstance()).getTasksCount() == 0);
+      }
+    }
+  }
+
+  @Test
+  @Tag("looks-after-itself-50")
+  void withoutLabelsOfOursAnUpdateIsAsInDocker() throws IOException {
+    try (DockerDrivenNode node = new DockerDrivenNode(LocalSwarm.temporaryDirectory(), "alpha").createSwarm()) {
+      node.output("service", "create", "-d", "--no-resolve-image", "--name", "web", "--update-monitor", "1ms",
+          "--rollback-monitor", "1ms", "img:1");
+      await().atMost(PATIENCE).untilAsserted(() -> assertThat(replicas(node)).isEqualTo("1/1"));
+      assertThat(keys(node)).containsExactly("CreatedAt", "Endpoint", "ID", "Spec", "UpdatedAt", "Version");
+
+      change(node, "img:2 0, before img:1 0, completed: update completed", "update", "--no-resolve-image", "--image", "img:2");
+      assertThat(keys(node))
+          .containsExactly("CreatedAt", "Endpoint", "ID", "PreviousSpec", "Spec", "UpdateStatus", "UpdatedAt", "Version");
+      change(node, "img:1 0, before img:2 0, rollback_completed: rollback completed", "rollback");
+      String tasks = node.output("service", "ps", "-q", "web");
+      change(node, "img:1 1, before img:1 0,", "update", "--label-add", "team=shop");
+      assertThat(node.output("service", "ps", "-q", "web")).as("a label replaces no task").isEqualTo(tasks);
+      change(node, "img:1 1, before img:1 1,", "update");
+    }
+  }
+
+  /** Runs a command on the service web, and waits for its images, numbers of labels and update status. */
+  private static void change(DockerDrivenNode node, String expected, String... words) {
+    List<String> command = new ArrayList<>(List.of("service"));
+    command.addAll(List.of(words));
+    command.addAll(List.of("-d", "web"));
+    assertThat(node.docker(command.toArray(String[]::new))).isEqualTo(new DockerDrivenNode.CommandResult(0, "web\n", ""));
+    String spec = "{{.TaskTemplate.ContainerSpec.Image}} {{len .Labels}},{{end}}";
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(node.output("service", "inspect", "--format", "{{with .Spec}}" + spec
+        + " before {{with .PreviousSpec}}" + spec + "{{with .UpdateStatus}} {{.State}}: {{.Message}}{{end}}", "web"))
+        .isEqualTo(expected));
+  }
+
+  private static List<String> keys(DockerDrivenNode node) throws IOException {
+    ListValue.Builder shown = ListValue.newBuilder();
+    JsonFormat.parser().merge(node.output("service", "inspect", "web"), shown);
+    return shown.getValues(0).getStructValue().getFieldsMap().keySet().stream().sorted().toList();
   }
 
   @Test

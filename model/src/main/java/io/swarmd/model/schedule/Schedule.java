@@ -27,7 +27,7 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
   public static final String OVERLAP = "swarmd.schedule.overlap";
   public static final String LATE = "swarmd.schedule.late";
 
-  private static final Duration DEFAULT_LATE = Duration.ofHours(1);
+  static final Duration DEFAULT_LATE = Duration.ofHours(1);
   /** A busy manager needs a moment, too. */
   private static final Duration LEAST_LATE = Duration.ofMinutes(1);
   private static final String REPLACE = "replace";
@@ -58,9 +58,14 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
 
   /** Whether the service runs swarm-cronjob, which starts services that have its labels. */
   public static boolean runsHelper(Service service) {
+    return runsImage(service, "/swarm-cronjob");
+  }
+
+  /** Whether the service has tasks of an image whose name ends so. */
+  static boolean runsImage(Service service, String ending) {
     boolean runs = !service.getSpec().hasReplicated() || service.getSpec().getReplicated().getReplicas() > 0;
     return runs && !ServiceOption.STOPPED.isOn(service.getSpec())
-        && ImageName.of(service.getSpec().getTask().getContainer().getImage()).path().endsWith("/swarm-cronjob");
+        && ImageName.of(service.getSpec().getTask().getContainer().getImage()).path().endsWith(ending);
   }
 
   /** The schedule of a service; empty if it has none, or one that cannot be read. */

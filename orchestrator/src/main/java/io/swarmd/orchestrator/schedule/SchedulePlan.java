@@ -4,10 +4,10 @@ import io.swarmd.api.Service;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.ScheduledRuns;
+import io.swarmd.model.schedule.PlannedTimes;
 import io.swarmd.model.schedule.PresentService;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.time.WireTime;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Optional;
@@ -22,9 +22,6 @@ import java.util.Optional;
  * @param next when to look again
  */
 record SchedulePlan(Service service, Optional<Instant> next) {
-
-  /** The clock was wrong when a time that lies further ahead was written. */
-  private static final Duration FURTHEST_AHEAD = Duration.ofHours(1);
 
   private static final String STOPPED = "stopped";
 
@@ -48,7 +45,7 @@ record SchedulePlan(Service service, Optional<Instant> next) {
       return new SchedulePlan(saying(service, "never runs: its schedule cannot be read"), Optional.empty());
     }
     if (schedule.get().ofHelper() && helperRuns) {
-      ScheduledRuns left = ScheduledRuns.newBuilder().setLeftToHelper(true).build();
+      ScheduledRuns left = PlannedTimes.LEFT_TO_HELPER;
       return new SchedulePlan(service.getScheduledRuns().equals(left) ? service
           : service.toBuilder().setScheduledRuns(left).clearUpdateStatus().build(), Optional.empty());
     }
@@ -56,43 +53,17 @@ record SchedulePlan(Service service, Optional<Instant> next) {
   }
 
   private static SchedulePlan scheduled(Service service, Schedule schedule, boolean running, Instant now) {
-    ScheduledRuns runs = upToDate(service, schedule, now);
-    Instant since = WireTime.instant(runs.getSince());
-    Instant planned = WireTime.instant(runs.getPlanned());
-    Instant reach = now.minus(schedule.late());
-    Optional<Instant> due = schedule.times().latest(planned.isBefore(reach) ? reach : planned, now, since);
-    long forced = service.getSpec().getTask().getForceUpdate();
-    boolean asked = forced > runs.getForced();
-    ScheduledRuns.Builder noted = runs.toBuilder().setForced(forced);
-    due.ifPresent(time -> noted.setPlanned(WireTime.timestamp(time)));
-    Service.Builder changed = service.toBuilder().setScheduledRuns(noted);
-    if ((due.isPresent() || asked) && !(running && !schedule.replaces())) {
-      changed = PresentService.begin(changed.build(), schedule);
-      changed.getJobStatusBuilder().setLastExecution(WireTime.timestamp(due.orElse(now)));
-    }
-    Instant last = WireTime.instant(noted.getPlanned());
-    Optional<Instant> next = schedule.times().next(last.isAfter(now) ? last : now, since);
-    return new SchedulePlan(saying(changed.build(), next.map(time -> "next run " + time.atOffset(ZoneOffset.UTC).toString())
-        .orElse("never runs again")), next);
-  }
-
-  /** Begins anew with another schedule, and forgets times that a wrong clock has left. */
-  private static ScheduledRuns upToDate(Service service, Schedule schedule, Instant now) {
     ScheduledRuns runs = service.getScheduledRuns();
-    if (!runs.getSchedule().equals(schedule.text()) || runs.getLeftToHelper()) {
-      boolean first = runs.getSchedule().isEmpty();
-      return runs.toBuilder().setSchedule(schedule.text()).setSince(WireTime.timestamp(now)).setPlanned(WireTime.timestamp(now))
-          .setForced(first ? service.getSpec().getTask().getForceUpdate() : runs.getForced()).clearLeftToHelper().build();
+    PlannedTimes times = PlannedTimes.of(runs, schedule, now);
+    long forced = service.getSpec().getTask().getForceUpdate();
+    boolean asked = !runs.getSchedule().isEmpty() && forced > runs.getForced();
+    Service.Builder changed = service.toBuilder().setScheduledRuns(times.noted().toBuilder().setForced(forced));
+    if ((times.due().isPresent() || asked) && !(running && !schedule.replaces())) {
+      changed = PresentService.begin(changed.build(), schedule);
+      changed.getJobStatusBuilder().setLastExecution(WireTime.timestamp(times.due().orElse(now)));
     }
-    ScheduledRuns.Builder corrected = runs.toBuilder();
-    Instant furthest = now.plus(FURTHEST_AHEAD);
-    if (WireTime.instant(runs.getPlanned()).isAfter(furthest)) {
-      corrected.setPlanned(WireTime.timestamp(now));
-    }
-    if (WireTime.instant(runs.getSince()).isAfter(furthest)) {
-      corrected.setSince(WireTime.timestamp(now));
-    }
-    return corrected.build();
+    String next = times.next().map(time -> "next run " + time.atOffset(ZoneOffset.UTC)).orElse("never runs again");
+    return new SchedulePlan(saying(changed.build(), next), times.next());
   }
 
   /** Clients that wait for the tasks of an update end when they see this. */

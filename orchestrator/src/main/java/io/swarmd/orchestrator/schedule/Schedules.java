@@ -62,7 +62,7 @@ public final class Schedules extends Reconciler<String> {
     }
   }
 
-  private static void note(Set<String> ids, String id, boolean belongs) {
+  static void note(Set<String> ids, String id, boolean belongs) {
     if (belongs) {
       ids.add(id);
     } else {

@@ -24,6 +24,7 @@ import io.swarmd.model.port.PortNumber;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.resource.GenericResources;
+import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.volume.RequestedVolume;
@@ -59,7 +60,8 @@ final class ServiceAdvice {
   private ServiceAdvice() {}
 
   static List<String> of(Service service, StoreView view) {
-    return Stream.of(onSchedule(service, view), onVolumes(service, view), onNodes(service, view).stream(),
+    return Stream.of(onExecJobs(service, view),
+        onSchedule(service, view), onVolumes(service, view), onNodes(service, view).stream(),
         onNetworks(service, view).stream(), KnownKeys.spreadWarnings(service.getSpec().getTask().getPlacement()).stream())
         .flatMap(texts -> texts).toList();
   }
@@ -70,6 +72,23 @@ final class ServiceAdvice {
     return helped ? Stream.of(
         "remove the service swarm-cronjob, as managers run schedules themselves; it starts this one until then")
         : Schedule.warning(service.getSpec().getAnnotations()).stream();
+  }
+
+  static Stream<String> onExecJobs(Service service, StoreView view) {
+    Stream<String> wrong = ExecJob.warnings(service.getSpec()).stream();
+    if (ExecJob.of(service.getSpec()).isEmpty()) {
+      return wrong;
+    }
+    if (view.all(Table.SERVICE).stream().anyMatch(ExecJob::runsHelper)) {
+      return Stream.concat(wrong,
+          Stream.of("remove the service ofelia, as managers run its job-exec labels themselves; it runs them until then"));
+    }
+    List<Constraint> constraints = Constraint.parseOrNone(service.getSpec().getTask().getPlacement().getConstraintsList());
+    boolean engines = view.all(Table.NODE).stream().filter(ReadyFilter::ready)
+        .anyMatch(node -> NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE && Constraint.allMatch(constraints, node));
+    return engines ? Stream.concat(wrong, Stream.of(
+        "keep a task on a node that runs swarmd: the commands of ofelia's labels cannot run in tasks on stock Docker Engines"))
+        : wrong;
   }
 
   /** Names the cluster volumes that do not exist. Stacks cannot create them. */

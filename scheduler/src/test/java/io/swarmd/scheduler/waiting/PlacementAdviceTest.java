@@ -49,6 +49,22 @@ class PlacementAdviceTest {
   }
 
   @Test
+  void labelsOfOfeliaWarnOfStockEnginesAndOfOfeliaItself() {
+    node("w1", "docker", State.READY);
+    Service.Builder db = Service.newBuilder().setId("db");
+    db.getSpecBuilder().getAnnotationsBuilder().putLabels("ofelia.enabled", "true")
+        .putLabels("ofelia.job-exec.a.schedule", "@daily").putLabels("ofelia.job-exec.a.command", "date");
+    assertThat(ServiceAdvice.onExecJobs(db.build(), StoreState.of(objects.toArray(Message[]::new)))).isEmpty();
+    objects.add(Node.newBuilder().setId("w2").setStatus(NodeStatus.newBuilder().setState(State.READY)).build());
+    assertThat(ServiceAdvice.onExecJobs(db.build(), StoreState.of(objects.toArray(Message[]::new)))).singleElement().asString()
+        .endsWith("cannot run in tasks on stock Docker Engines");
+    Service.Builder helper = Service.newBuilder().setId("helper");
+    helper.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("mcuadros/ofelia");
+    assertThat(ServiceAdvice.onExecJobs(db.build(), StoreState.of(helper.build()))).singleElement().asString()
+        .startsWith("remove the service ofelia");
+  }
+
+  @Test
   void labelsThatNoNodeCanFollowAreNamed() {
     node("w1", "docker", State.READY);
     objects.add(Node.newBuilder().setId("w2").setStatus(NodeStatus.newBuilder().setState(State.READY)).build());

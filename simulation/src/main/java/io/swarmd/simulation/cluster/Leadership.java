@@ -2,6 +2,8 @@ package io.swarmd.simulation.cluster;
 
 import io.swarmd.allocator.AllocatorSettings;
 import io.swarmd.allocator.key.NetworkKeyRotation;
+import io.swarmd.api.v1.CommandEnd;
+import io.swarmd.api.v1.TaskCommand;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.identity.external.ExternalAuthorities;
 import io.swarmd.leader.LeaderLoop;
@@ -17,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Starts and stops the leader's components on one manager, as the daemon does. */
 final class Leadership {
@@ -41,8 +44,14 @@ final class Leadership {
     this.loops = LeaderLoop.all(environment, new SharedLoop(environment, "loops"), group, new LeaderLoop.Settings(
         new Secrets(environment.random()), NetworkKeyRotation.PERIOD, SimulatedIssuer::of,
         ExternalAuthorities.unreachable(), AllocatorSettings.DEFAULTS,
-        drivers.whileLeading(store)));
+        drivers.whileLeading(store), this::runCommand));
     store.onLeadership(environment.newLoop("leadership"), this::changed);
+  }
+
+  /** Simulated tasks have no programs, so each command succeeds at once. */
+  private CompletableFuture<CommandEnd> runCommand(String taskId, String job, TaskCommand command) {
+    observer.commandRuns(taskId, job);
+    return CompletableFuture.completedFuture(CommandEnd.newBuilder().setExitCode(0).build());
   }
 
   Optional<Dispatcher> dispatcher() {

@@ -27,6 +27,9 @@ public interface Observer {
   /** A running task has ended: by itself, because it was stopped, or with its machine. */
   default void taskEnds(Task task, String nodeId) {}
 
+  /** A leader has sent the command of a scheduled job to a task. */
+  default void commandRuns(String taskId, String job) {}
+
   /** An agent has started on a machine and has no instructions yet. */
   default void agentStarted(String nodeId) {}
 

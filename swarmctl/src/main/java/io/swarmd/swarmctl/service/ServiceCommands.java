@@ -98,6 +98,7 @@ public final class ServiceCommands {
         in.out().println();
         TaskTable.print(in, tasks, in.on(ALL.name()));
       }
+      ExecJobTable.print(in, List.of(service));
     });
   }
 
@@ -155,7 +156,8 @@ public final class ServiceCommands {
 
     static Command status() {
       return Command.of("status", "Show how many tasks of services run, and how their updates go", "[<service ID>...]",
-          any -> {}, STANDINGS.flags(FILTERS.flag()), in -> STANDINGS.show(in, () -> rows(in, named(in))));
+          any -> {}, STANDINGS.flags(FILTERS.flag()), in -> STANDINGS.show(in, () -> rows(in, named(in)),
+              rows -> ExecJobTable.print(in, rows.stream().map(Row::service).toList())));
     }
 
     private static List<Service> find(Invocation in) {

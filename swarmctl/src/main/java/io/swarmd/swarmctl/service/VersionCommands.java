@@ -91,13 +91,13 @@ final class VersionCommands {
     return ServiceHistory.of(service, stored(in, service.getId()));
   }
 
-  private static Optional<Resource> stored(Invocation in, String serviceId) {
+  static Optional<Resource> stored(Invocation in, String resourceId) {
     try {
-      return Optional.of(in.control().getResource(GetResourceRequest.newBuilder().setResourceId(serviceId).build())
+      return Optional.of(in.control().getResource(GetResourceRequest.newBuilder().setResourceId(resourceId).build())
           .getResource());
     } catch (StatusRuntimeException refused) {
       if (refused.getStatus().getCode() == Status.Code.NOT_FOUND) {
-        return Optional.empty(); // It never changed.
+        return Optional.empty(); // Managers have had nothing to keep yet.
       }
       throw refused;
     }

@@ -12,6 +12,7 @@ import io.swarmd.controlapi.forward.LeaderChannels;
 import io.swarmd.controlapi.forward.LeaderProxy;
 import io.swarmd.controlapi.forward.Port;
 import io.swarmd.controlapi.health.HealthService;
+import io.swarmd.dispatcher.connection.CommandConnections;
 import io.swarmd.dispatcher.connection.ConnectionLimits;
 import io.swarmd.dispatcher.connection.ConnectionRequestsService;
 import io.swarmd.dispatcher.connection.DriverConnections;
@@ -127,8 +128,8 @@ public final class Manager implements AutoCloseable {
       leadership = undo.keep(new Leadership(environment, store,
           new ClusterInitializer(environment, store, settings.directory().certificates(), self, settings.cluster(),
               settings.availability()),
-          Stream.concat(connections.leaderParts(store).stream(), parts.leaderParts(connections.drivers()::call).stream())
-          .toList()));
+          Stream.concat(connections.leaderParts(store).stream(),
+              parts.leaderParts(connections.drivers()::call, connections.commands()::run).stream()).toList()));
       Authorization gate = Authorization.remote(() -> identity.current().organization(), this::isRemoved);
       remote = serveRemote(settings, gate);
       undo.keep(remote::shutdownNow);
@@ -319,6 +320,10 @@ public final class Manager implements AutoCloseable {
     List<BindableService> services() {
       return List.of(connections, new ConnectionRequestsService(nodeCalls::get, Thread::startVirtualThread),
           images, new ImageSourcesService(imageFinder::get));
+    }
+
+    CommandConnections commands() {
+      return new CommandConnections(leader);
     }
 
     /** The storage drivers of all nodes. */

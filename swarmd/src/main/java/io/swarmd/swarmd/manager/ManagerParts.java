@@ -35,6 +35,7 @@ import io.swarmd.membership.role.RoleManager;
 import io.swarmd.membership.service.ChannelHealthProbe;
 import io.swarmd.membership.service.RaftMembershipService;
 import io.swarmd.membership.service.RaftService;
+import io.swarmd.orchestrator.schedule.TaskCommands;
 import io.swarmd.raftstore.backup.BackupService;
 import io.swarmd.scheduler.waiting.CapacityService;
 import io.swarmd.scheduler.waiting.WaitingService;
@@ -143,11 +144,11 @@ final class ManagerParts implements AutoCloseable {
   }
 
   /** @param drivers make cluster volumes */
-  List<Leadership.Part> leaderParts(DriverControllers drivers) {
+  List<Leadership.Part> leaderParts(DriverControllers drivers, TaskCommands commands) {
     List<Leadership.Part> parts = new ArrayList<>();
     LeaderLoop.Settings settings = new LeaderLoop.Settings(
         new SecureRandom(), KEY_PERIOD, CertificateIssuer.Source.KEY, externals, self.allocation(),
-        drivers.whileLeading(store));
+        drivers.whileLeading(store), commands);
     for (LeaderLoop loop : LeaderLoop.all(environment, together, group, settings)) {
       parts.add(new Leadership.Part(loop.name(), term -> loop.start(store, term, metrics)::run));
     }

@@ -1,0 +1,46 @@
+package io.swarmd.model.schedule;
+
+import io.swarmd.api.v1.ScheduledRuns;
+import io.swarmd.model.time.WireTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The times of a schedule at a moment, by what is stored of it (orchestration sheet, 21.1). Pure.
+ *
+ * @param noted what to store before a run begins; with that, the due time is never due again
+ * @param due the time to run now
+ */
+public record PlannedTimes(ScheduledRuns noted, Optional<Instant> due, Optional<Instant> next) {
+
+  /** What is stored while a helper runs the schedule. */
+  public static final ScheduledRuns LEFT_TO_HELPER = ScheduledRuns.newBuilder().setLeftToHelper(true).build();
+
+  /** The clock was wrong when a time that lies further ahead was written. */
+  private static final Duration FURTHEST_AHEAD = Duration.ofHours(1);
+
+  public static PlannedTimes of(ScheduledRuns stored, Schedule schedule, Instant now) {
+    ScheduledRuns.Builder runs = upToDate(stored, schedule, now);
+    Instant since = WireTime.instant(runs.getSince());
+    Instant planned = WireTime.instant(runs.getPlanned());
+    Instant reach = now.minus(schedule.late());
+    Optional<Instant> due = schedule.times().latest(planned.isBefore(reach) ? reach : planned, now, since);
+    due.ifPresent(time -> runs.setPlanned(WireTime.timestamp(time)));
+    return new PlannedTimes(runs.build(), due, schedule.times().next(planned.isAfter(now) ? planned : now, since));
+  }
+
+  /** Begins anew with another schedule, and forgets times that a wrong clock has left. */
+  private static ScheduledRuns.Builder upToDate(ScheduledRuns stored, Schedule schedule, Instant now) {
+    ScheduledRuns.Builder runs = stored.toBuilder().setSchedule(schedule.text()).clearLeftToHelper();
+    boolean anew = !stored.getSchedule().equals(schedule.text()) || stored.getLeftToHelper();
+    Instant furthest = now.plus(FURTHEST_AHEAD);
+    if (anew || WireTime.instant(stored.getPlanned()).isAfter(furthest)) {
+      runs.setPlanned(WireTime.timestamp(now));
+    }
+    if (anew || WireTime.instant(stored.getSince()).isAfter(furthest)) {
+      runs.setSince(WireTime.timestamp(now));
+    }
+    return runs;
+  }
+}

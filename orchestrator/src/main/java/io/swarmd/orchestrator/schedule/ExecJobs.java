@@ -1,0 +1,236 @@
+package io.swarmd.orchestrator.schedule;
+
+import com.google.protobuf.Timestamp;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeStatus;
+import io.swarmd.api.Resource;
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.CommandEnd;
+import io.swarmd.api.v1.ScheduledCommand;
+import io.swarmd.api.v1.TaskCommand;
+import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.schedule.ExecJob;
+import io.swarmd.model.schedule.ExecRuns;
+import io.swarmd.model.schedule.PlannedTimes;
+import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.task.TaskName;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.store.Change;
+import io.swarmd.store.Index;
+import io.swarmd.store.Interest;
+import io.swarmd.store.Outcome;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.Unit;
+import io.swarmd.store.control.Reconciler;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Runs the commands of ofelia's labels, each in one task of its service (orchestration sheet, 21.5). The keys are ids of
+ * services.
+ *
+ * <p>A command is sent only after this loop has heard that its own write of the planned time was committed. That write names the
+ * version it was decided on, so no two leaders get that answer for one time.
+ */
+public final class ExecJobs extends Reconciler<String> {
+
+  /** Commands that hang must not use up the connections of their node. */
+  private static final int MOST_AT_ONCE = 10;
+
+  private record Run(String serviceId, String job, Timestamp started, String taskId, TaskCommand command) {
+
+    boolean isAwaitedBy(ScheduledCommand stored) {
+      return stored.getName().equals(job) && stored.getStarted().equals(started) && !stored.hasEnd();
+    }
+  }
+
+  private record Ended(Run run, CommandEnd end) {}
+
+  private final TaskCommands commands;
+  private final Queue<Ended> answers = new ConcurrentLinkedQueue<>();
+  /** By service: runs whose planned time is being written, those that go on, and ends that may not be stored yet. */
+  private final Map<String, List<Run>> claimed = new HashMap<>();
+  private final Map<String, List<Run>> running = new HashMap<>();
+  private final Map<String, List<Ended>> ended = new HashMap<>();
+  /** The services that run ofelia, and those that have its labels. */
+  private final Set<String> helpers = new HashSet<>();
+  private final Set<String> labelled = new TreeSet<>();
+  private Runnable wake = () -> { };
+
+  public ExecJobs(TaskCommands commands) {
+    this.commands = commands;
+  }
+
+  @Override
+  public String name() {
+    return "exec-jobs";
+  }
+
+  @Override
+  public Interest interest() {
+    return Interest.in(Table.SERVICE).lookingUp(Table.TASK, Table.NODE, Table.RESOURCE, Table.EXTENSION);
+  }
+
+  @Override
+  public void wakeBy(Runnable waker) {
+    wake = waker;
+  }
+
+  /** Commands that were sent go on when the clock is set, so they are not forgotten. */
+  @Override
+  protected void restart(StoreView view, Instant now) {
+    claimed.clear();
+    helpers.clear();
+    labelled.clear();
+    super.restart(view, now);
+    view.find(Index.RESOURCE_BY_KIND, Index.kindKey(ExecRuns.EXTENSION.getAnnotations().getName()))
+        .forEach(stored -> ExecRuns.serviceId(stored).ifPresent(this::look));
+    woken(view, now);
+  }
+
+  @Override
+  protected void changed(Change<?> change, StoreView after, Instant now) {
+    Service service = (Service) change.object();
+    boolean exists = !(change instanceof Change.Deleted<?>);
+    boolean helperRan = !helpers.isEmpty();
+    boolean wasLabelled = labelled.contains(service.getId());
+    Schedules.note(helpers, service.getId(), exists && ExecJob.runsHelper(service));
+    Schedules.note(labelled, service.getId(), exists && ExecJob.isEnabled(service.getSpec()));
+    if (helperRan == helpers.isEmpty()) {
+      labelled.forEach(this::look);
+    }
+    if (wasLabelled || labelled.contains(service.getId())) {
+      look(service.getId());
+    }
+  }
+
+  @Override
+  protected void woken(StoreView view, Instant now) {
+    for (Ended next = answers.poll(); next != null; next = answers.poll()) {
+      Run run = next.run();
+      running.get(run.serviceId()).remove(run);
+      running.remove(run.serviceId(), List.of());
+      ended.computeIfAbsent(run.serviceId(), id -> new ArrayList<>()).add(next);
+      look(run.serviceId());
+    }
+  }
+
+  @Override
+  protected void reconcile(String serviceId, StoreView view, Instant now) {
+    Optional<Resource> stored = view.get(Table.RESOURCE, ExecRuns.resourceId(serviceId));
+    List<ScheduledCommand> before = stored.map(ExecRuns::read).orElse(List.of());
+    List<ScheduledCommand> after = new ArrayList<>();
+    view.get(Table.SERVICE, serviceId).ifPresent(service -> ExecJob.of(service.getSpec()).forEach(job ->
+        after.add(planned(service, job, withEnd(serviceId, ExecRuns.of(job.name(), stored)), view, now))));
+    if (after.isEmpty()) {
+      ended.remove(serviceId);
+      stored.ifPresent(old -> write(serviceId,
+          Unit.of(serviceId, new Unit.Delete<>(Table.RESOURCE, old.getId(), old.getMeta().getVersion().getIndex()))));
+    } else if (after.equals(before)) {
+      ended.remove(serviceId);
+    } else {
+      write(serviceId, new Unit(serviceId, writes(ExecRuns.with(after, serviceId, stored), stored.isPresent(), view)));
+    }
+  }
+
+  private static List<Unit.Write> writes(Resource next, boolean exists, StoreView view) {
+    if (exists) {
+      return List.of(new Unit.Update<>(Table.RESOURCE, next));
+    }
+    Unit.Write create = new Unit.Create<>(Table.RESOURCE, next);
+    return view.get(Table.EXTENSION, ExecRuns.EXTENSION.getId()).isPresent() ? List.of(create)
+        : List.of(new Unit.Create<>(Table.EXTENSION, ExecRuns.EXTENSION), create);
+  }
+
+  /** Adds how the last run ended, if it has. */
+  private ScheduledCommand.Builder withEnd(String serviceId, ScheduledCommand stored) {
+    boolean goesOn = running.getOrDefault(serviceId, List.of()).stream().anyMatch(run -> run.isAwaitedBy(stored));
+    if (!stored.hasStarted() || stored.hasEnd() || goesOn) {
+      return stored.toBuilder();
+    }
+    return stored.toBuilder().setEnd(ended.getOrDefault(serviceId, List.of()).stream()
+        .filter(one -> one.run().isAwaitedBy(stored)).map(Ended::end).findFirst()
+        .orElseGet(() -> error("not known: the leader was interrupted")));
+  }
+
+  private ScheduledCommand planned(Service service, ExecJob job, ScheduledCommand.Builder command, StoreView view, Instant now) {
+    if (!helpers.isEmpty()) {
+      return command.setTimes(PlannedTimes.LEFT_TO_HELPER).build();
+    }
+    if (PresentService.isStopped(service.getSpec())) {
+      return command.clearTimes().build();
+    }
+    PlannedTimes times = PlannedTimes.of(command.getTimes(), job.schedule(), now);
+    times.next().ifPresent(next -> lookAt(service.getId(), next));
+    long goOn = running.getOrDefault(service.getId(), List.of()).stream().filter(run -> run.job().equals(job.name())).count();
+    if (times.due().isPresent() && goOn < (job.noOverlap() ? 1 : MOST_AT_ONCE)) {
+      claim(service.getId(), job, command.setStarted(WireTime.timestamp(now)).clearTask().clearEnd(), view);
+    }
+    return command.setTimes(times.noted()).build();
+  }
+
+  /** Chooses the task: the same one each time, as far as that is possible. */
+  private void claim(String serviceId, ExecJob job, ScheduledCommand.Builder command, StoreView view) {
+    List<Task> up = view.find(Index.TASK_BY_SERVICE, serviceId).stream()
+        .filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING)
+        .filter(task -> node(task, view).getStatus().getState() != NodeStatus.State.DOWN).toList();
+    Optional<Task> chosen = up.stream().filter(task -> NetworkCarrier.of(node(task, view)) != NetworkCarrier.DOCKER_ENGINE)
+        .min(Comparator.comparing((Task task) -> node(task, view).getStatus().getState() != NodeStatus.State.READY)
+            .thenComparingLong(Task::getSlot).thenComparing(Task::getNodeId).thenComparing(Task::getId));
+    if (chosen.isEmpty()) {
+      command.setEnd(error(up.isEmpty() ? "not run: no task was running"
+          : "not run: its tasks are on stock Docker Engines, which managers cannot reach into"));
+      return;
+    }
+    TaskCommand.Builder asked = job.command().toBuilder();
+    // Ofelia's default. For a process that would be the root of the machine.
+    if (asked.getUser().isEmpty() && !NetworkCarrier.runsProcesses(node(chosen.get(), view).getDescription())) {
+      asked.setUser("root");
+    }
+    command.setTask(TaskName.of(chosen.get()));
+    claimed.computeIfAbsent(serviceId, id -> new ArrayList<>())
+        .add(new Run(serviceId, job.name(), command.getStarted(), chosen.get().getId(), asked.build()));
+  }
+
+  private static Node node(Task task, StoreView view) {
+    return view.get(Table.NODE, task.getNodeId()).orElse(Node.getDefaultInstance());
+  }
+
+  private static CommandEnd error(String text) {
+    return CommandEnd.newBuilder().setError(text).build();
+  }
+
+  @Override
+  protected void settled(String serviceId, Outcome outcome, Instant now) {
+    List<Run> runs = claimed.remove(serviceId);
+    if (outcome instanceof Outcome.Committed) {
+      if (runs != null) {
+        runs.forEach(this::send);
+      }
+      // Forgets the ends that are stored now.
+      look(serviceId);
+    }
+  }
+
+  private void send(Run run) {
+    running.computeIfAbsent(run.serviceId(), id -> new ArrayList<>()).add(run);
+    commands.run(run.taskId(), run.job(), run.command()).whenComplete((end, failure) -> {
+      answers.add(new Ended(run, failure == null ? end : error(failure.toString())));
+      wake.run();
+    });
+  }
+}

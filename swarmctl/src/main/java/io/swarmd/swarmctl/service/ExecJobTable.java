@@ -1,0 +1,72 @@
+package io.swarmd.swarmctl.service;
+
+import io.swarmd.api.Resource;
+import io.swarmd.api.Service;
+import io.swarmd.api.v1.ScheduledCommand;
+import io.swarmd.model.schedule.ExecJob;
+import io.swarmd.model.schedule.ExecRuns;
+import io.swarmd.model.schedule.PlannedTimes;
+import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.text.VisibleText;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.text.Columns;
+import io.swarmd.swarmctl.text.Times;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The last and next runs of the commands that run in the tasks of services by the clock (orchestration sheet, 21.5). */
+final class ExecJobTable {
+
+  private ExecJobTable() {}
+
+  /** Prints nothing if the services have no labels of ofelia. */
+  static void print(Invocation in, List<Service> services) {
+    Columns table = Columns.table(2, "Service", "Command", "Last run", "Task", "Next run", "Result");
+    List<String> below = new ArrayList<>();
+    boolean any = false;
+    for (Service service : services) {
+      String name = service.getSpec().getAnnotations().getName();
+      List<ExecJob> jobs = ExecJob.of(service.getSpec());
+      Optional<Resource> stored =
+          jobs.isEmpty() ? Optional.empty() : VersionCommands.stored(in, ExecRuns.resourceId(service.getId()));
+      for (ExecJob job : jobs) {
+        any = true;
+        ScheduledCommand last = ExecRuns.of(job.name(), stored);
+        table.line(name, job.name(), last.hasStarted() ? Times.relative(last.getStarted(), in.now()) : "never", last.getTask(),
+            next(service, job, last, in.now()), result(last));
+        if (!last.getEnd().getOutput().isBlank()) {
+          below.add("The output of " + job.name() + " in " + name + " ended with:");
+          last.getEnd().getOutput().lines().forEach(line -> below.add("  " + line));
+        }
+      }
+      ExecJob.warnings(service.getSpec()).forEach(warning -> below.add("Warning for " + name + ": " + warning));
+    }
+    if (any) {
+      in.out().println();
+      table.print(in.out());
+    }
+    if (!below.isEmpty()) {
+      in.out().println();
+      below.forEach(line -> in.out().println(VisibleText.message(line)));
+    }
+  }
+
+  private static String next(Service service, ExecJob job, ScheduledCommand last, Instant now) {
+    if (last.getTimes().getLeftToHelper()) {
+      return "left to ofelia";
+    }
+    return PresentService.isStopped(service.getSpec()) ? "stopped" : PlannedTimes.of(last.getTimes(), job.schedule(), now).next()
+        .map(time -> time.atOffset(ZoneOffset.UTC).toString()).orElse("never");
+  }
+
+  private static String result(ScheduledCommand last) {
+    return switch (last.getEnd().getHowCase()) {
+      case EXIT_CODE -> "exit code " + last.getEnd().getExitCode();
+      case ERROR -> last.getEnd().getError();
+      case HOW_NOT_SET -> last.hasStarted() ? "running" : "";
+    };
+  }
+}
