@@ -79,6 +79,7 @@ final class FakeControl extends FakeDependencies {
   Supplier<Status> absence = () -> Status.OK;
   /** Runs at each request for tasks, for example to let time pass. */
   Runnable onListTasks = () -> {};
+  Runnable onUpdateService = () -> {};
   /** Runs at each request for nodes. */
   Runnable onListNodes = () -> {};
 
@@ -145,8 +146,11 @@ final class FakeControl extends FakeDependencies {
 
   @Override
   public void updateService(UpdateServiceRequest request, StreamObserver<UpdateServiceResponse> observer) {
-    change(observer, request, UpdateServiceResponse.newBuilder()
-        .setService(Service.newBuilder().setId(request.getServiceId()).setSpec(request.getSpec())).build());
+    Service.Builder changed = Service.newBuilder().setId(request.getServiceId()).setSpec(request.getSpec());
+    services.stream().filter(stored -> stored.getId().equals(changed.getId()) && stored.hasScheduledRuns())
+        .forEach(stored -> changed.setScheduledRuns(stored.getScheduledRuns()));
+    onUpdateService.run();
+    change(observer, request, UpdateServiceResponse.newBuilder().setService(changed).build());
   }
 
   @Override

@@ -11,6 +11,8 @@ import io.swarmd.api.v1.ExplainTasksRequest;
 import io.swarmd.api.v1.ExplainTasksResponse;
 import io.swarmd.api.v1.WaitingGrpc;
 import io.swarmd.api.v1.WaitingTask;
+import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.Schedule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -80,6 +82,33 @@ class ProgressTest {
         "verify: waiting 5s to verify that tasks are stable", "overall progress: 0 out of 1 tasks",
         "overall progress: 1 out of 1 tasks", "verify: waiting 5s to verify that tasks are stable",
         "verify: service web converged");
+  }
+
+  @Test
+  void ofAServiceWithAScheduleOnlyARunThatWasAskedForIsAwaited() {
+    Service.Builder nightly = line.control.services.getFirst().toBuilder();
+    nightly.getSpecBuilder().getAnnotationsBuilder().putLabels("swarmd.schedule", "@daily");
+    nightly.getScheduledRunsBuilder().setSchedule("@daily UTC");
+    line.control.services.set(0, nightly.build());
+    line.shows("service", "scale", "web=1", "--wait");
+    assertThat(waited()).isZero();
+    assertThat(line.run("service", "run", "web", "--timeout", "1s")).isEqualTo(255);
+    assertThat(line.err).contains("the run has not begun");
+
+    Service.Builder begun = PresentService.begin(nightly.build(), Schedule.of(nightly.getSpec().getAnnotations()).orElseThrow());
+    Task.Builder task = Task.newBuilder().setId("t1").setServiceId("sid").setDesiredState(TaskState.COMPLETE)
+        .setJobIteration(begun.getJobStatus().getJobIteration());
+    task.getStatusBuilder().setState(TaskState.COMPLETE);
+    line.control.onUpdateService = () -> line.control.services.set(0,
+        begun.setScheduledRuns(begun.getScheduledRuns().toBuilder().setForced(1)).build());
+    line.control.onListTasks = () -> {
+      if (waited().equals(Duration.ofSeconds(4))) {
+        line.control.tasks.add(task.build());
+      }
+    };
+    line.shows("service", "run", "web", "--wait");
+    assertThat(waited()).isGreaterThanOrEqualTo(Duration.ofSeconds(4));
+    assertThat(line.err).endsWith("job web complete\n");
   }
 
   @Test

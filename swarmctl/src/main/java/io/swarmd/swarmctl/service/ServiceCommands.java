@@ -363,14 +363,14 @@ public final class ServiceCommands {
   }
 
   /** Warns when no node can run a service, or when no node has the label to spread it over. */
-  private static final class ManagerWarnings {
+  public static final class ManagerWarnings {
 
     private static final long SECONDS = 10;
 
     private ManagerWarnings() {}
 
     /** Errors are ignored: the service is already stored, and managers of SwarmKit do not have this service. */
-    static void print(Invocation in, Service service) {
+    public static void print(Invocation in, Service service) {
       if (!AdviceRule.concerns(service.getSpec())) {
         return;
       }

@@ -35,12 +35,15 @@ import io.swarmd.compose.project.FileObject;
 import io.swarmd.compose.project.Network;
 import io.swarmd.compose.project.Project;
 import io.swarmd.compose.project.Storage;
+import io.swarmd.model.schedule.ExecJob;
+import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.Stack;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.registry.DockerLogins;
 import io.swarmd.swarmctl.registry.Registry;
+import io.swarmd.swarmctl.service.ServiceCommands.ManagerWarnings;
 import io.swarmd.swarmctl.service.progress.Progress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -112,6 +115,10 @@ final class StackDeployment {
     project.configs().forEach((key, config) -> put(config, configData.get(key)));
     createVolumes(volumes);
     List<Service> deployed = wanted.values().stream().map(this::withIds).map(this::put).toList();
+    // Wrong labels of helpers are not refused, so only a warning says that a job never runs.
+    deployed.stream()
+        .filter(service -> ExecJob.isEnabled(service.getSpec()) || Schedule.isOfHelper(service.getSpec().getAnnotations()))
+        .forEach(service -> ManagerWarnings.print(in, service));
     deployed.forEach(service -> Progress.follow(in, service));
   }
 

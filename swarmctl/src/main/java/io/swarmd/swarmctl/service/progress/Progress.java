@@ -129,19 +129,27 @@ public final class Progress {
   /** Checks the service once, and returns whether its final state is reached. */
   private boolean check() {
     ControlBlockingStub control = in.control().withDeadlineAfter(REQUEST_TIMEOUT);
-    Service service =
+    Service stored =
         control.getService(GetServiceRequest.newBuilder().setServiceId(asked.getId()).build()).getService();
     ServiceStatus status = control.listServiceStatuses(
         ListServiceStatusesRequest.newBuilder().addServices(asked.getId()).build()).getStatuses(0);
-    if (PresentService.isStopped(service.getSpec())) {
+    if (PresentService.isStopped(stored.getSpec())) {
       return status.getRunningTasks() == 0;
     }
-    if (PresentService.isScheduled(service)) {
-      // Its tasks wait on purpose.
+    boolean scheduled = PresentService.isScheduled(stored);
+    long forced = asked.getSpec().getTask().getForceUpdate();
+    if (scheduled && (asked.getScheduledRuns().getSchedule().isEmpty() || forced <= asked.getScheduledRuns().getForced())) {
+      // Nobody asked for a run: its tasks wait on purpose.
       return true;
     }
+    if (scheduled && stored.getScheduledRuns().getForced() < forced) {
+      lastLine = "the run has not begun";
+      return false;
+    }
+    Service service = PresentService.of(stored);
     List<Task> current = control.listTasks(ListTasksRequest.newBuilder().setFilters(ListTasksRequest.Filters
-        .newBuilder().addServiceIds(asked.getId()).setUpToDate(true)).build()).getTasksList();
+        .newBuilder().addServiceIds(asked.getId()).setUpToDate(!scheduled)).build()).getTasksList().stream()
+        .filter(task -> !scheduled || task.getJobIteration().equals(service.getJobStatus().getJobIteration())).toList();
     reasons.ask(current);
     ServiceProgress standing = ServiceProgress.of(asked, service, status, current, reasons::of);
     lastLine = standing.summary();
