@@ -65,7 +65,8 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
   private static ServiceProgress ofJob(Service job, ServiceStatus status, List<Task> current, String obstacle) {
     JobEnd end = JobEnd.of(job, current);
     long total = Replicas.completions(job, status) + (job.getSpec().hasGlobalJob() ? end.spent() : 0);
-    boolean begun = !current.isEmpty() || job.getSpec().hasReplicatedJob();
+    // The status may have been read before the first task of a global job was made.
+    boolean begun = job.getSpec().hasReplicatedJob() || !current.isEmpty() && (total > 0 || !end.live());
     return new ServiceProgress(true, status.getCompletedTasks(), total, begun && status.getCompletedTasks() == total,
         UpdateState.UNKNOWN, obstacle, end.failure(job));
   }
