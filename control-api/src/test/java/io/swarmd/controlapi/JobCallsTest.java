@@ -12,7 +12,10 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceRequest.Rollback;
+import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.store.Table;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,6 +87,20 @@ class JobCallsTest {
     Service back = update(second, job(), Rollback.PREVIOUS);
     assertThat(back.getJobStatus().getJobIteration().getIndex()).isEqualTo(2);
     assertThat(back.hasUpdateStatus()).isFalse();
+  }
+
+  @Test
+  void globalServiceWithAScheduleCountsItsLastRun() {
+    ServiceSpec.Builder spec = ControlFixture.spec("nightly");
+    spec.getGlobalBuilder();
+    spec.getAnnotationsBuilder().putLabels("swarmd.schedule", "@daily");
+    Service before = control.create(spec);
+    Service begun = control.store.update(tx -> tx.update(Table.SERVICE,
+        PresentService.begin(before, Schedule.of(spec.getAnnotations()).orElseThrow()).build()));
+    control.store.commit(task("old", before, TaskState.SHUTDOWN, TaskState.COMPLETE),
+        task("a", begun, TaskState.COMPLETE, TaskState.COMPLETE), task("b", begun, TaskState.COMPLETE, TaskState.RUNNING));
+    assertThat(status(begun)).isEqualTo(ServiceStatus.newBuilder().setServiceId(begun.getId())
+        .setDesiredTasks(1).setRunningTasks(1).setCompletedTasks(1).build());
   }
 
   @Test

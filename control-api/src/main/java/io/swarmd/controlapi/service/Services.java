@@ -25,6 +25,7 @@ import io.swarmd.controlapi.listing.Listing;
 import io.swarmd.controlapi.listing.Runtimes;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.restart.RestartRule;
+import io.swarmd.model.schedule.PresentService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.UpdateRule;
@@ -158,10 +159,10 @@ public final class Services {
     static ServiceStatus of(StoreView view, String serviceId) {
       Optional<Service> service = view.get(Table.SERVICE, serviceId);
       Collection<Task> tasks = view.find(Index.TASK_BY_SERVICE, serviceId);
-      Predicate<Task> counted = service.filter(known -> ServiceMode.of(known).job())
+      Predicate<Task> counted = service.filter(ServiceStatuses::runsAsJob)
           .<Predicate<Task>>map(job -> task -> task.getJobIteration().equals(job.getJobStatus().getJobIteration()))
           .orElse(task -> true);
-      boolean job = service.filter(known -> ServiceMode.of(known).job()).isPresent();
+      boolean job = service.filter(ServiceStatuses::runsAsJob).isPresent();
       return ServiceStatus.newBuilder()
           .setServiceId(serviceId)
           .setDesiredTasks(service.map(known -> desired(known, tasks, counted)).orElse(0L))
@@ -171,8 +172,14 @@ public final class Services {
           .build();
     }
 
+    /** A service with a schedule does, whatever its mode is. */
+    private static boolean runsAsJob(Service service) {
+      return ServiceMode.of(service).job() || PresentService.isScheduled(service) && service.getScheduledRuns().hasRun();
+    }
+
     private static long desired(Service service, Collection<Task> tasks, Predicate<Task> counted) {
-      return switch (service.getSpec().getModeCase()) {
+      boolean globalJob = service.getSpec().hasGlobal() && runsAsJob(service);
+      return switch (globalJob ? ServiceSpec.ModeCase.GLOBAL_JOB : service.getSpec().getModeCase()) {
         case REPLICATED -> service.getSpec().getReplicated().getReplicas();
         case REPLICATED_JOB -> service.getSpec().getReplicatedJob().getMaxConcurrent();
         case GLOBAL -> count(tasks, task -> task.getDesiredState() == TaskState.RUNNING);
