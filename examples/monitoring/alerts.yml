@@ -52,6 +52,12 @@ groups:
         annotations:
           summary: "The update of {{ $labels.service }} is paused. `docker service inspect --pretty {{ $labels.service }}` says why."
 
+      - alert: SwarmTaskNearMemoryLimit
+        expr: max by (name) (container_memory_working_set_bytes / (container_spec_memory_limit_bytes > 0)) > 0.9
+        for: 5m
+        annotations:
+          summary: "The task {{ $labels.name }} uses {{ $value | humanizePercentage }} of its memory limit. At 100% it is killed."
+
       - alert: SwarmWritesAreSlow
         expr: histogram_quantile(0.95, sum by (le) (rate(swarm_raft_transaction_latency_seconds_bucket[10m]))) > 0.5
         for: 10m

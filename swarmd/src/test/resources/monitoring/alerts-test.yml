@@ -38,3 +38,18 @@ tests:
           - {labels: 'ALERTS{alertname="SwarmServiceRestarts", alertstate="firing", service="db"}', value: 1}
           - {labels: 'ALERTS{alertname="SwarmJobFails", alertstate="firing", service="backup"}', value: 1}
           - {labels: 'ALERTS{alertname="SwarmUpdatePaused", alertstate="firing", service="web", state="paused"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'container_memory_working_set_bytes{name="full.1.a"}', values: 95x20}
+      - {series: 'container_spec_memory_limit_bytes{name="full.1.a"}', values: 100x20}
+      - {series: 'container_memory_working_set_bytes{name="briefly.1.b"}', values: 50x12 95x8}
+      - {series: 'container_spec_memory_limit_bytes{name="briefly.1.b"}', values: 100x20}
+      - {series: 'container_memory_working_set_bytes{name="unlimited.1.c"}', values: 95x20}
+      - {series: 'container_spec_memory_limit_bytes{name="unlimited.1.c"}', values: 0x20}
+    alert_rule_test:
+      - alertname: SwarmTaskNearMemoryLimit
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {name: full.1.a}
+            exp_annotations: {summary: The task full.1.a uses 95% of its memory limit. At 100% it is killed.}

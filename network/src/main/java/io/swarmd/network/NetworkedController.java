@@ -15,6 +15,7 @@ import io.swarmd.api.v1.NetworkProbeResult;
 import io.swarmd.api.v1.TaskCommand;
 import io.swarmd.api.v1.TaskCounters;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -159,6 +160,11 @@ final class NetworkedController implements TaskController {
   @Override
   public Optional<TaskCounters> counters() {
     return controller.counters();
+  }
+
+  @Override
+  public Optional<Instant> startedAt() {
+    return controller.startedAt();
   }
 
   @Override

@@ -10,6 +10,8 @@ import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.docker.request.TaskLabels;
 import io.swarmd.agent.exec.ExitFailure;
 import io.swarmd.api.ContainerStatus;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,6 +65,20 @@ record Container(InspectContainerResponse inspected) {
   Set<String> networks() {
     var networks = inspected.getNetworkSettings().getNetworks();
     return networks == null ? Set.of() : networks.keySet();
+  }
+
+  /** False in the network of the machine or of another container. */
+  boolean hasOwnNetwork() {
+    String mode = inspected.getHostConfig() == null ? null : inspected.getHostConfig().getNetworkMode();
+    return !networks().contains("host") && (mode == null || !(mode.equals("host") || mode.startsWith("container:")));
+  }
+
+  Optional<Instant> startedAt() {
+    try {
+      return Optional.ofNullable(inspected.getState().getStartedAt()).map(Instant::parse);
+    } catch (DateTimeParseException unknown) {
+      return Optional.empty();
+    }
   }
 
   Map<ExposedPort, Ports.Binding[]> boundPorts() {

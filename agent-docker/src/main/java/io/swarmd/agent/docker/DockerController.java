@@ -16,8 +16,11 @@ import io.swarmd.agent.exec.TaskController;
 import io.swarmd.agent.exec.TaskLogs;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.agent.health.HealthWatch;
+import io.swarmd.agent.usage.ContainerMeter;
+import io.swarmd.agent.usage.KernelFiles;
 import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.PortStatus;
+import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.engine.NewerOption;
 import io.swarmd.model.expansion.PayloadTemplates;
 import java.io.IOException;
@@ -25,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +59,8 @@ final class DockerController implements TaskController {
   private volatile boolean startedHere;
   private volatile boolean ending;
   private volatile boolean over;
+  private volatile Optional<ContainerMeter> meter = Optional.empty();
+  private volatile Optional<Instant> startedAt = Optional.empty();
   /** The health check, where the Engine does not run it. */
   private volatile Optional<HealthWatch> health = Optional.empty();
 
@@ -172,12 +178,22 @@ final class DockerController implements TaskController {
     status = Optional.of(container.status());
     if (container.hasEnded()) {
       over = true;
+      meter = Optional.empty();
       // A container is never started twice, so its secrets and configs are no longer needed.
       context.files().ifPresent(files -> files.delete(taskId()));
     } else {
+      measure(container);
       PortStatus actual = context.preparedFor(wanted).map(networks -> networks.ports(wanted.task()))
           .orElseGet(() -> HostPorts.actual(wanted.task().getEndpoint().getPortsList(), container.boundPorts()));
       ports = actual.getPortsCount() == 0 ? Optional.empty() : Optional.of(actual);
+    }
+  }
+
+  private void measure(Container container) {
+    if (meter.isEmpty() && !container.isNew()) {
+      startedAt = container.startedAt();
+      meter = Optional.of(
+          new ContainerMeter(KernelFiles.OF_MACHINE, container.id(), container.status().getPid(), container.hasOwnNetwork()));
     }
   }
 
@@ -327,6 +343,21 @@ final class DockerController implements TaskController {
   @Override
   public Optional<TaskAccess> access() {
     return Optional.of(new ContainerAccess(context.engine(), () -> require().inspected()));
+  }
+
+  @Override
+  public boolean isMeasured() {
+    return true;
+  }
+
+  @Override
+  public Optional<TaskCounters> counters() {
+    return meter.flatMap(ContainerMeter::read);
+  }
+
+  @Override
+  public Optional<Instant> startedAt() {
+    return startedAt;
   }
 
   @Override

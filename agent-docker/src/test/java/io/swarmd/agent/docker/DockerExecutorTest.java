@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Int64Value;
@@ -24,12 +26,16 @@ import io.swarmd.api.SecretReference;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
+import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.engine.EngineApi;
+import io.swarmd.testtools.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -272,5 +278,49 @@ class DockerExecutorTest extends RealEngine {
     assertThatThrownBy(() -> DockerExecutor.open("unix://" + folder.path() + "/none.sock", "n"))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("the Engine at unix://" + folder.path() + "/none.sock does not answer: No such file or directory");
+  }
+
+  @Test
+  @Needs("curl")
+  @Tag("looks-after-itself-45")
+  void countersAgreeWithTheEnginesAlsoAfterARestart() throws IOException {
+    Task.Builder task = shell("exec perl -MIO::Socket::INET -e '$| = 1; $held = q(x) x 30e6;"
+        + " $out = IO::Socket::INET->new(Proto => q(udp), PeerAddr => qq($ARGV[0]:9));"
+        + " $out->send(q(x) x 1000) for 1..2000; print qq(done\\n); sleep 600' "
+        + engine.docker("network", "inspect", "-f", "{{(index .IPAM.Config 0).Subnet}}", "bridge").orFail()
+            .replaceFirst("\\d+/\\d+$", "1"), spec -> spec.setStopGracePeriod(seconds(0)));
+    Task.Builder onHost = shell("exec sleep 600", spec -> spec.setStopGracePeriod(seconds(0)))
+        .addNetworks(network("n0", "host", "host").toBuilder().clearAliases());
+    node.assign(task);
+    node.assign(onHost);
+    node.await(task, TaskState.RUNNING);
+    node.await(onHost, TaskState.RUNNING);
+    TaskCounters shared = node.controller(onHost).counters().orElseThrow();
+    assertThat(shared.getMemoryBytes()).isPositive();
+    assertThat(shared.hasSentBytes()).as("traffic of the machine's network").isFalse();
+    await().atMost(TIMEOUT).until(() -> output(task).contains("done"));
+
+    node.close();
+    node = newNode(node.database());
+    node.assign(task);
+    await().atMost(TIMEOUT).until(() -> node.controller(task).counters().isPresent());
+    await().atMost(TIMEOUT).untilAsserted(() -> {
+      JsonNode stats = new ObjectMapper().readTree(machine.run("curl", "-s", "--unix-socket", engine.address().substring(7),
+          "http://engine/containers/" + name(task) + "/stats?stream=false&one-shot=true").orFail());
+      TaskCounters ours = node.controller(task).counters().orElseThrow();
+      JsonNode memory = stats.at("/memory_stats/stats");
+      long droppable = memory.path(memory.has("total_inactive_file") ? "total_inactive_file" : "inactive_file").asLong();
+      Percentage close = Percentage.withPercentage(5);
+      assertThat(ours.getCpuNanos()).isPositive().isCloseTo(stats.at("/cpu_stats/cpu_usage/total_usage").asLong(), close);
+      assertThat(ours.getMemoryBytes()).isGreaterThan(30_000_000)
+          .isCloseTo(stats.at("/memory_stats/usage").asLong() - droppable, close);
+      assertThat(ours.getSentBytes()).isGreaterThan(10_000).isCloseTo(stats.at("/networks/eth0/tx_bytes").asLong(), close);
+      assertThat(ours.getReceivedBytes()).isCloseTo(stats.at("/networks/eth0/rx_bytes").asLong(), close);
+    });
+    assertThat(node.controller(task).startedAt()).contains(Instant.parse(inspect(task, "{{.State.StartedAt}}")));
+
+    node.shutDown(task);
+    node.await(task, TaskState.SHUTDOWN);
+    assertThat(node.controller(task).counters()).isEmpty();
   }
 }

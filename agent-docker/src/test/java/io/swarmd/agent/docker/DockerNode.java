@@ -129,6 +129,10 @@ final class DockerNode implements AutoCloseable {
     return statuses.getOrDefault(task.getId(), TaskStatus.getDefaultInstance());
   }
 
+  TaskController controller(Task.Builder task) {
+    return controllers.get(task.getId());
+  }
+
   /** Waits for a state and returns the status. */
   TaskStatus await(Task.Builder task, TaskState state) {
     Awaitility.await(task.getId() + " " + state).atMost(TIMEOUT).until(() -> {

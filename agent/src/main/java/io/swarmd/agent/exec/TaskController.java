@@ -5,6 +5,7 @@ import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.TaskCounters;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -70,6 +71,11 @@ public interface TaskController {
    * does {@link #containerStatus} after it. It may read the kernel's files, but asks no Engine.
    */
   default Optional<TaskCounters> counters() {
+    return Optional.empty();
+  }
+
+  /** When the task's container or process started. It is called after {@link #counters}, on the same thread. */
+  default Optional<Instant> startedAt() {
     return Optional.empty();
   }
 

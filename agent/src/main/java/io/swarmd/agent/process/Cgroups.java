@@ -1,18 +1,21 @@
 package io.swarmd.agent.process;
 
 import io.swarmd.api.Resources;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Limits the resources of tasks with control groups, if this machine and user have them: one group {@code swarmd/<task>} in the
- * unified hierarchy (v2), or one for each controller (v1). Without them, limits are not enforced; a log line says so when a task
- * starts.
+ * Limits and counts the resources of tasks with control groups, if this machine and user have them: one group
+ * {@code swarmd/<task>} in the unified hierarchy (v2), or one for each controller (v1). Without them, limits are not enforced; a
+ * log line says so when a task starts.
  */
 sealed interface Cgroups {
 
@@ -31,7 +34,31 @@ sealed interface Cgroups {
    */
   List<Path> create(String taskId, Resources limits, long processesMax) throws IOException;
 
-  /** The same files for processes that join the task later. */
+  /**
+   * Creates the groups that count what a task uses, with or without limits.
+   *
+   * @return the files by which a process with one thread joins them; empty if the kernel refuses the groups
+   */
+  default List<Path> createForCounters(String taskId) {
+    return List.of();
+  }
+
+  /** The directories that hold the groups of all tasks. */
+  default List<Path> parents() {
+    return List.of();
+  }
+
+  /**
+   * Deletes old groups without processes. They remain when tasks are ended without their agent. Young ones may be those of
+   * another agent on this machine, whose task is about to start.
+   */
+  default void deleteAbandoned(Set<String> knownTaskIds, Instant madeBefore) {
+    parents().stream().flatMap(parent -> Stream.ofNullable(parent.toFile().listFiles(File::isDirectory))).flatMap(Stream::of)
+        .filter(group -> !knownTaskIds.contains(group.getName()) && group.lastModified() < madeBefore.toEpochMilli())
+        .forEach(group -> deleteQuietly(group.toPath()));
+  }
+
+  /** The files for processes that join the task later. */
   List<Path> procsFiles(String taskId);
 
   /** Kills the remaining processes of a task and deletes its groups. Waits for a short time. */
@@ -147,6 +174,36 @@ sealed interface Cgroups {
       return List.of(group.resolve("cgroup.procs"));
     }
 
+    /** Processor time is counted without its controller, which would change how tasks share the processors. */
+    @Override
+    public List<Path> createForCounters(String taskId) {
+      if (!enable("memory")) {
+        return List.of();
+      }
+      enable("io");
+      try {
+        return List.of(Files.createDirectories(root.resolve(PARENT).resolve(taskId)).resolve("cgroup.procs"));
+      } catch (IOException refused) {
+        return List.of();
+      }
+    }
+
+    /** The kernel refuses this in a container whose own processes are in the root group. */
+    private boolean enable(String controller) {
+      try {
+        Files.writeString(root.resolve("cgroup.subtree_control"), "+" + controller);
+        Files.writeString(Files.createDirectories(root.resolve(PARENT)).resolve("cgroup.subtree_control"), "+" + controller);
+        return true;
+      } catch (IOException refused) {
+        return false;
+      }
+    }
+
+    @Override
+    public List<Path> parents() {
+      return List.of(root.resolve(PARENT));
+    }
+
     @Override
     public List<Path> procsFiles(String taskId) {
       return existing(Stream.of(root.resolve(PARENT).resolve(taskId)));
@@ -191,10 +248,30 @@ sealed interface Cgroups {
       return group.resolve("cgroup.procs");
     }
 
+    /** A thread that moves only itself, by {@code tasks}, does not wait for the kernel's lock on all processes. */
+    @Override
+    public List<Path> createForCounters(String taskId) {
+      List<Path> entrances = new ArrayList<>();
+      try {
+        for (String controller : List.of("cpuacct", "blkio", "memory")) {
+          if (Files.isDirectory(root.resolve(controller))) {
+            entrances.add(Files.createDirectories(root.resolve(controller).resolve(PARENT).resolve(taskId)).resolve("tasks"));
+          }
+        }
+        return entrances;
+      } catch (IOException refused) {
+        return List.of();
+      }
+    }
+
+    @Override
+    public List<Path> parents() {
+      return Stream.of("memory", "cpu", "pids", "cpuacct", "blkio").map(name -> root.resolve(name).resolve(PARENT)).toList();
+    }
+
     @Override
     public List<Path> procsFiles(String taskId) {
-      return existing(Stream.of("memory", "cpu", "pids")
-          .map(controller -> root.resolve(controller).resolve(PARENT).resolve(taskId)));
+      return existing(parents().stream().map(parent -> parent.resolve(taskId)));
     }
 
     @Override

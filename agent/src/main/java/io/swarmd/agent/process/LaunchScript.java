@@ -93,6 +93,11 @@ record LaunchScript(
         "echo >" + quoted(directory.commandEnded().toString()), "exit $code");
   }
 
+  /** The line that joins a group which only counts. A task runs without it, too. */
+  static String joinIfPossible(Path group) {
+    return "echo 0 2>/dev/null >" + quoted(group.toString());
+  }
+
   /** A script that runs another command in the task's working directory and cgroups. */
   static String commandScript(List<Path> cgroups, String workingDirectory, List<String> joined) {
     List<String> lines = new ArrayList<>();

@@ -11,13 +11,18 @@ import io.swarmd.agent.network.ProcessNetwork;
 import io.swarmd.agent.network.TaskNetworks;
 import io.swarmd.agent.output.CapturedLogs;
 import io.swarmd.agent.output.OutputCapture;
+import io.swarmd.agent.usage.ProcessMeters;
 import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.expansion.PayloadTemplates;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -48,6 +53,7 @@ final class ProcessController implements TaskController {
   private volatile boolean closed;
   private volatile Optional<HealthWatch> health = Optional.empty();
   private volatile Optional<ProcessNetwork> network = Optional.empty();
+  private volatile Optional<ProcessMeters.Meter> meter = Optional.empty();
 
   /** @param payloads the contents of the task's secrets and configs */
   ProcessController(ProcessSpec spec, TaskDirectory directory, PayloadTemplates payloads, VolumeBinds volumes,
@@ -240,6 +246,34 @@ final class ProcessController implements TaskController {
   @Override
   public Optional<TaskAccess> access() {
     return Optional.of(new ProcessAccess(spec, directory, context));
+  }
+
+  @Override
+  public boolean isMeasured() {
+    return true;
+  }
+
+  /** It goes by the task's directory, so it also measures a process that an earlier agent started. */
+  @Override
+  public Optional<TaskCounters> counters() {
+    if (ended || closed) {
+      return Optional.empty();
+    }
+    if (meter.isEmpty()) {
+      meter = directory.process().filter(process -> !directory.isOfEarlierBoot(context.bootId()))
+          .map(process -> context.meters().of(Path.of(Cgroups.PARENT, task.getId()), process.pid(), process.startTicks(),
+              !ProcessNetworkSetup.usesMachineNetwork(directory)));
+    }
+    return meter.flatMap(ProcessMeters.Meter::read);
+  }
+
+  @Override
+  public Optional<Instant> startedAt() {
+    try {
+      return Optional.of(Files.getLastModifiedTime(directory.pid()).toInstant());
+    } catch (IOException notStarted) {
+      return Optional.empty();
+    }
   }
 
   private boolean isOver() {

@@ -7,6 +7,8 @@ import io.swarmd.agent.exec.TaskDependencies;
 import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.agent.network.TaskNetworks;
 import io.swarmd.agent.system.NativeFunction;
+import io.swarmd.agent.usage.KernelFiles;
+import io.swarmd.agent.usage.ProcessMeters;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
@@ -18,6 +20,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,6 +48,7 @@ public final class ProcessExecutor implements TaskExecutor {
   private static final List<String> NEEDED = List.of("sh", "setsid", "env", "mkdir", "mv");
   private static final Pattern SAFE_ID = Pattern.compile("\\w[\\w.-]*");
   private static final Path CGROUPS = Path.of("/sys/fs/cgroup");
+  private static final Duration ABANDONED_AFTER = Duration.ofMinutes(10);
 
   private final Path directory;
   private final Executor blocking;
@@ -57,7 +62,8 @@ public final class ProcessExecutor implements TaskExecutor {
     this.directory = directory;
     this.blocking = blocking;
     this.context = new ProcessExecutorContext(directory.resolve("supervise.sh"), blocking, cgroups, namespaces,
-        ProcessTable.bootId(), MachineDescription.hostname(), networks.filter(given -> namespaces.available()));
+        ProcessTable.bootId(), MachineDescription.hostname(), networks.filter(given -> namespaces.available()),
+        new ProcessMeters(KernelFiles.OF_MACHINE));
   }
 
   /** Creates an executor whose tasks all use the machine's network. */
@@ -141,6 +147,9 @@ public final class ProcessExecutor implements TaskExecutor {
       entries.filter(Files::isDirectory)
           .filter(task -> !knownTaskIds.contains(task.getFileName().toString()))
           .forEach(task -> blocking.execute(() -> removeForgotten(new TaskDirectory(task))));
+      Set<String> known = Set.copyOf(knownTaskIds);
+      Instant opened = Files.getLastModifiedTime(context.supervisor()).toInstant();
+      blocking.execute(() -> context.cgroups().deleteAbandoned(known, opened.minus(ABANDONED_AFTER)));
     } catch (IOException failure) {
       log.error("records of earlier tasks in {} cannot be read: {}", directory, failure.getMessage());
     }

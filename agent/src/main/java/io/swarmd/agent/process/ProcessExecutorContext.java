@@ -1,6 +1,7 @@
 package io.swarmd.agent.process;
 
 import io.swarmd.agent.network.TaskNetworks;
+import io.swarmd.agent.usage.ProcessMeters;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -14,4 +15,4 @@ import java.util.concurrent.Executor;
  */
 record ProcessExecutorContext(
     Path supervisor, Executor blocking, Cgroups cgroups, Namespaces namespaces, String bootId, String hostname,
-    Optional<TaskNetworks> networks) {}
+    Optional<TaskNetworks> networks, ProcessMeters meters) {}

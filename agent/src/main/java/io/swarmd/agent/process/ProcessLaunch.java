@@ -46,7 +46,10 @@ final class ProcessLaunch {
    * @throws IllegalArgumentException if the command, directory or user does not exist on this machine
    */
   void write() throws IOException {
+    List<Path> limiting = cgroups();
     List<String> settling = new ArrayList<>();
+    context.cgroups().createForCounters(taskId).stream().filter(group -> !limiting.contains(group))
+        .map(LaunchScript::joinIfPossible).forEach(settling::add);
     if (context.namespaces().available()) {
       settling.add(network.mounts(directory).mountLine(directory));
       settling.addAll(Namespaces.setHostname(spec.hostname()));
@@ -54,7 +57,7 @@ final class ProcessLaunch {
       settling.addAll(volumes.mountLines());
     }
     LaunchScript script = new LaunchScript(
-        context.namespaces(), network.enterCommand(), cgroups(), settling, workingDirectory(), spec.stopSignal(),
+        context.namespaces(), network.enterCommand(), limiting, settling, workingDirectory(), spec.stopSignal(),
         asUser(spec.command()));
     directory.write(script.outer(directory),
         context.namespaces().available() ? Optional.of(script.inner(directory)) : Optional.empty());

@@ -2,10 +2,12 @@ package io.swarmd.agent.usage;
 
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.TaskCounters;
+import java.time.Instant;
+import java.util.Optional;
 
 /**
  * A running task and what it has used so far.
  *
  * @param containerId empty if it has no container
  */
-public record MeasuredTask(Task task, String containerId, TaskCounters counters) {}
+public record MeasuredTask(Task task, String containerId, TaskCounters counters, Optional<Instant> startedAt) {}

@@ -30,6 +30,7 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
   private final EventLoop loop;
   private final Function<ReportUsageRequest, CompletableFuture<?>> leader;
   private final Map<String, Watched> tasks = new LinkedHashMap<>();
+  private volatile boolean closed;
   private boolean scheduled;
   private boolean reportedAny;
   private long quietUntilNanos;
@@ -59,9 +60,9 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
     loop.execute(() -> tasks.remove(taskId));
   }
 
-  /** Reads the counters now. */
+  /** Reads the counters now. A reading that waits while this is closed never completes; later ones have no tasks. */
   public CompletableFuture<List<MeasuredTask>> measureNow() {
-    return CompletableFuture.supplyAsync(this::measure, loop);
+    return closed ? CompletableFuture.completedFuture(List.of()) : CompletableFuture.supplyAsync(this::measure, loop);
   }
 
   private List<MeasuredTask> measure() {
@@ -69,7 +70,7 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
     for (Watched each : tasks.values()) {
       each.controller().counters().ifPresent(counters -> measured.add(new MeasuredTask(each.task(),
           each.controller().containerStatus().map(ContainerStatus::getContainerId).orElse(""),
-          counters.toBuilder().setTaskId(each.task().getId()).build())));
+          counters.toBuilder().setTaskId(each.task().getId()).build(), each.controller().startedAt())));
     }
     return measured;
   }
@@ -106,6 +107,7 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
 
   @Override
   public void close() {
+    closed = true;
     loop.close();
   }
 }

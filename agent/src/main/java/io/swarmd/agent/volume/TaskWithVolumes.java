@@ -8,6 +8,7 @@ import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.TaskCounters;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -84,6 +85,11 @@ record TaskWithVolumes(TaskController task, Supplier<CompletableFuture<Void>> mo
   @Override
   public Optional<TaskCounters> counters() {
     return task.counters();
+  }
+
+  @Override
+  public Optional<Instant> startedAt() {
+    return task.startedAt();
   }
 
   @Override

@@ -6,6 +6,10 @@ import io.swarmd.api.Resources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,5 +70,37 @@ class CgroupsTest {
   @Test
   void withoutEitherNothingIsLimited() {
     assertThat(Cgroups.at(root).areAvailable()).isFalse();
+  }
+
+  @Test
+  void groupsThatOnlyCountLeaveTheProcessorsAlone() throws IOException {
+    for (String controller : List.of("memory", "cpu", "cpuacct")) {
+      Files.createDirectory(root.resolve(controller));
+    }
+    assertThat(Cgroups.at(root).createForCounters("t1"))
+        .containsExactly(root.resolve("cpuacct/swarmd/t1/tasks"), root.resolve("memory/swarmd/t1/tasks"));
+
+    Files.createFile(root.resolve("cgroup.controllers"));
+    Files.createFile(root.resolve("cgroup.subtree_control"));
+    assertThat(Cgroups.at(root).createForCounters("t1")).containsExactly(root.resolve("swarmd/t1/cgroup.procs"));
+  }
+
+  @Test
+  void groupsThatOnlyCountMayBeRefused() throws IOException {
+    Files.createFile(root.resolve("cgroup.controllers"));
+    Files.createDirectory(root.resolve("cgroup.subtree_control"));
+    assertThat(Cgroups.at(root).createForCounters("t1")).isEmpty();
+  }
+
+  @Test
+  void oldGroupsOfUnknownTasksAreDeleted() throws IOException {
+    Files.createDirectory(root.resolve("cpu"));
+    Path parent = root.resolve("memory/swarmd");
+    for (String task : List.of("old", "known", "young")) {
+      Files.setLastModifiedTime(Files.createDirectories(parent.resolve(task)), FileTime.fromMillis(1000));
+    }
+    Files.setLastModifiedTime(parent.resolve("young"), FileTime.fromMillis(3000));
+    Cgroups.at(root).deleteAbandoned(Set.of("known"), Instant.ofEpochMilli(2000));
+    assertThat(parent.toFile().list()).containsExactlyInAnyOrder("known", "young");
   }
 }

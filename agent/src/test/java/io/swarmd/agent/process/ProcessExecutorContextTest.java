@@ -19,6 +19,7 @@ import io.swarmd.api.Resources;
 import io.swarmd.api.Secret;
 import io.swarmd.api.SecretReference;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.TaskCounters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -222,5 +224,30 @@ class ProcessExecutorContextTest {
     try (Stream<Path> groups = Files.walk(Path.of("/sys/fs/cgroup"), 4)) {
       assertThat(groups.filter(group -> group.endsWith("swarmd/grouped"))).isEmpty();
     }
+  }
+
+  @Test
+  @Tag("looks-after-itself-49")
+  void aTaskWithoutLimitsIsMeasuredAlsoByTheNextAgent() throws IOException {
+    Task task = with(command("measured", "unused"),
+        shell("held=$(head -c 20m /dev/zero | tr '\\0' x); cat /proc/self/cgroup; sleep 60; echo ${#held}").build());
+    TaskController first = controller(task);
+    assertThat(first.counters()).isEmpty();
+    first.prepare().join();
+    first.start().join();
+    await().until(() -> Files.readString(directory.resolve("measured/stdout.log")).contains("\n"));
+
+    TaskController next = ProcessExecutor.open(directory).controller(task, dependencies);
+    TaskCounters counters = next.counters().orElseThrow();
+    assertThat(counters.getMemoryBytes()).isBetween(20L << 20, 100L << 20);
+    assertThat(counters.getCpuNanos()).isPositive();
+    assertThat(counters.hasReceivedBytes()).as("traffic of the machine's network").isFalse();
+    assertThat(next.startedAt()).isPresent();
+    if (Files.isWritable(Path.of("/sys/fs/cgroup/cpuacct"))) {
+      assertThat(directory.resolve("measured/stdout.log")).content().contains("cpuacct:/swarmd/measured");
+    }
+
+    first.shutdown().join();
+    assertThat(next.counters()).isEmpty();
   }
 }

@@ -63,7 +63,7 @@ final class PodmanSwarm implements AutoCloseable {
     if (machine.name().equals(LINKED)) {
       machine.run("ln", "-s", "/run/podman/podman.sock", "/run/docker.sock").orFail();
     }
-    return List.of();
+    return List.of("--listen-metrics", "127.0.0.1:9323");
   }
 
   MachineSwarm machines() {

@@ -83,6 +83,20 @@ class PodmanTest {
   }
 
   @Test
+  @Needs("curl")
+  @Tag("looks-after-itself-48")
+  void aWorkerServesWhatAContainerUses() {
+    swarm.create("measured", WHO, on(LINKED), "--publish", "8099:80");
+    String container = only("measured").getStatus().getContainer().getContainerId();
+    swarm.awaitAnswer(LINKED, 8099);
+    List<String> figures = swarm.node(LINKED).machine().run("curl", "-s", "http://127.0.0.1:9323/metrics").orFail().lines()
+        .filter(line -> line.contains("id=\"/docker/" + container + "\"") && !line.endsWith(" 0.0"))
+        .map(line -> line.substring(0, line.indexOf('{'))).toList();
+    assertThat(figures).contains("container_cpu_usage_seconds_total", "container_memory_working_set_bytes",
+        "container_network_transmit_bytes_total", "container_start_time_seconds");
+  }
+
+  @Test
   @Tag("podman-2")
   void aContainerThatFailsIsReplaced() {
     swarm.create("quits", "while [ ! -e /tmp/quit ]; do sleep 0.1; done; exit 3", on(FOUND));

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -50,6 +51,7 @@ class PrometheusTest {
   }
 
   @Test
+  @Tag("looks-after-itself-48")
   void findsEveryNodeAndReadsIt() throws IOException {
     Machine.needPrograms();
     assumeTrue(Files.isExecutable(Path.of("/usr/bin/prometheus")), "no Prometheus");
@@ -69,6 +71,13 @@ class PrometheusTest {
     awaitValue(machine, "count(swarm_node_info)", "3");
     awaitValue(machine, "swarm_service_tasks_running{service=\"web\"}", "2");
     awaitValue(machine, "swarm_service_tasks_wanted{service=\"web\"}", "2");
+    // As dashboards for cAdvisor ask.
+    String service = "container_label_com_docker_swarm_service_name";
+    awaitValue(machine, "count(rate(container_cpu_usage_seconds_total{image!=\"\"," + service + "=\"web\"}[1m]))", "2");
+    awaitValue(machine, "count(sum by (" + service + ") (container_memory_usage_bytes{name=~\".+\"}) > 0)", "1");
+    awaitValue(machine, "count(time() - container_last_seen < 30"
+        + " and on (container_label_com_docker_swarm_task_id) time() - container_start_time_seconds < 300)", "2");
+    awaitValue(machine, "count(swarm_node_disk_free_bytes > 0)", "3");
     assertThat(machine.run("curl", "-s", "http://127.0.0.1:9090/api/v1/rules").text())
         .contains("SwarmHasNoLeader").doesNotContain("\"health\":\"err\"");
     assertThat(machine.run("bash", "-c", "curl -s http://127.0.0.1:9323/metrics | promtool check metrics").text())

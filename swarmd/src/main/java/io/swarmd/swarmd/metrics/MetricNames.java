@@ -16,6 +16,16 @@ final class MetricNames {
       "swarm_store_read_tx_latency_seconds", "swarm_store_write_tx_latency_seconds");
 
   private static final Map<String, String> HELP = Map.ofEntries(
+      Map.entry("container_cpu_usage_seconds_total", "Processor time that a task has used."),
+      Map.entry("container_fs_reads_bytes_total", "Bytes that a task has read from disks."),
+      Map.entry("container_fs_writes_bytes_total", "Bytes that a task has written to disks."),
+      Map.entry("container_last_seen", "When a task was last seen running, in seconds since 1970."),
+      Map.entry("container_memory_usage_bytes", "Memory of a task, with all cached files."),
+      Map.entry("container_memory_working_set_bytes", "Memory of a task, without cached files that the kernel can drop."),
+      Map.entry("container_network_receive_bytes_total", "Bytes that a task has received."),
+      Map.entry("container_network_transmit_bytes_total", "Bytes that a task has sent."),
+      Map.entry("container_spec_memory_limit_bytes", "The memory limit of a task; 0 for none."),
+      Map.entry("container_start_time_seconds", "When a task started, in seconds since 1970."),
       Map.entry("swarm_control_loop_restarts_total", "How often a loop of the leader started over from the state."),
       Map.entry("swarm_control_loop_run_seconds", "One run of a loop of the leader."),
       Map.entry("swarm_dispatcher_scheduling_delay_seconds", "From making a task until it runs."),
@@ -27,6 +37,7 @@ final class MetricNames {
       Map.entry("swarm_manager_secrets_total", "Secrets in the swarm."),
       Map.entry("swarm_manager_services_total", "Services in the swarm."),
       Map.entry("swarm_manager_tasks_total", "Tasks by state, with those that ended and are kept as history."),
+      Map.entry("swarm_node_disk_free_bytes", "Free space on the disk that has the state directory."),
       Map.entry("swarm_node_info", "The swarm and this node by their ids."),
       Map.entry("swarm_node_manager", "Whether this node is a manager."),
       Map.entry("swarm_raft_snapshot_latency_seconds", "Taking a snapshot of the managers' state."),

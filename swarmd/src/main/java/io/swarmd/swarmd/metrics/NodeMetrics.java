@@ -7,6 +7,7 @@ import io.prometheus.metrics.exporter.httpserver.HTTPServer;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.swarmd.agent.usage.MeasuredTask;
 import io.swarmd.identity.certificate.NodeCredentials;
 import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.loop.Metrics;
@@ -15,9 +16,13 @@ import io.swarmd.swarmd.flags.InvalidOption;
 import io.swarmd.swarmd.metrics.SwarmFigures.ManagerState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -49,6 +54,11 @@ public final class NodeMetrics {
   /** Also serves what the node knows about its swarm. */
   public void show(Supplier<NodeCredentials> self, Supplier<Optional<ManagerState>> manager) {
     served.ifPresent(metrics -> metrics.add(new SwarmFigures(self, manager)));
+  }
+
+  /** Also serves what the node's tasks use, and the free space of the disk that has the state directory. */
+  public void showUsage(Supplier<CompletableFuture<List<MeasuredTask>>> agent, Supplier<Instant> clock, Path directory) {
+    served.ifPresent(metrics -> metrics.add(new UsageFigures(agent, UsageFigures.LIMIT, clock, directory)));
   }
 
   /** Stores the recorded values and serves them at {@code /metrics} in Prometheus' text format. */

@@ -136,6 +136,7 @@ public final class Node implements AutoCloseable {
     news = new AgentEventHandler(environment, identity, new TrustedRoots(identity, directory.certificates()), managers,
         renewer::renewNow, this::failed);
     agent = newAgent(options);
+    measuring.showUsage(agent::usage, environment::now, directory.path());
     try {
       // Start the agent while the manager starts: tasks that kept running wait for DNS answers.
       startAgent(managing);

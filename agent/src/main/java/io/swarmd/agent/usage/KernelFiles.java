@@ -1,0 +1,99 @@
+package io.swarmd.agent.usage;
+
+import io.swarmd.api.v1.TaskCounters;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The files in which the kernel counts. Any of them may vanish at any moment, so a missing one is no error. */
+public final class KernelFiles {
+
+  public static final KernelFiles OF_MACHINE = new KernelFiles(Path.of("/proc"), Path.of("/sys/fs/cgroup"), KernelFiles::text);
+
+  /** In a line of {@code net/dev}, after the name of the interface. */
+  private static final int RECEIVED_COLUMN = 0;
+  private static final int SENT_COLUMN = 8;
+
+  private final Path proc;
+  private final Path cgroups;
+  private final Function<Path, String> reader;
+
+  KernelFiles(Path proc, Path cgroups, Function<Path, String> reader) {
+    this.proc = proc;
+    this.cgroups = cgroups;
+    this.reader = reader;
+  }
+
+  /** Empty if the file cannot be read. Names of processes can have any bytes, so this is not UTF-8. */
+  static String text(Path file) {
+    try (InputStream bytes = new FileInputStream(file.toFile())) {
+      return new String(bytes.readAllBytes(), StandardCharsets.ISO_8859_1);
+    } catch (IOException gone) {
+      return "";
+    }
+  }
+
+  Path cgroups() {
+    return cgroups;
+  }
+
+  String read(Path file) {
+    return reader.apply(file);
+  }
+
+  String ofProcess(long pid, String name) {
+    return read(proc.resolve(pid + "/" + name));
+  }
+
+  List<Long> processes() {
+    return numbers(names(proc));
+  }
+
+  static Stream<String> names(Path directory) {
+    return Stream.ofNullable(directory.toFile().list()).flatMap(Stream::of);
+  }
+
+  static List<Long> numbers(Stream<String> words) {
+    return words.flatMapToLong(word -> number(word).stream()).boxed().toList();
+  }
+
+  static OptionalLong number(String text) {
+    String digits = text.strip();
+    if (digits.isEmpty() || !Character.isDigit(digits.charAt(0))) {
+      return OptionalLong.empty();
+    }
+    try {
+      return OptionalLong.of(Long.parseLong(digits));
+    } catch (NumberFormatException other) {
+      return OptionalLong.empty();
+    }
+  }
+
+  /** The number in the line that begins with this name, as in {@code inactive_file 4096} or {@code VmRSS: 12 kB}. */
+  static OptionalLong value(String text, String name) {
+    Optional<String> line = text.lines().filter(each -> each.length() > name.length() && each.startsWith(name)
+        && Character.isWhitespace(each.charAt(name.length()))).findFirst();
+    return line.isEmpty() ? OptionalLong.empty() : number(line.get().substring(name.length()).strip().split(" ", 2)[0]);
+  }
+
+  /** Adds the traffic of all interfaces that a process sees, but for the loopback. */
+  void addNetwork(long pid, TaskCounters.Builder counters) {
+    for (String line : ofProcess(pid, "net/dev").lines().toList()) {
+      int colon = line.lastIndexOf(':');
+      if (colon > 0 && !line.substring(0, colon).strip().equals("lo")) {
+        List<Long> columns = numbers(Stream.of(line.substring(colon + 1).split(" ", -1)));
+        if (columns.size() > SENT_COLUMN) {
+          counters.setReceivedBytes(counters.getReceivedBytes() + columns.get(RECEIVED_COLUMN));
+          counters.setSentBytes(counters.getSentBytes() + columns.get(SENT_COLUMN));
+        }
+      }
+    }
+  }
+}
