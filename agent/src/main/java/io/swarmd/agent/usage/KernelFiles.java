@@ -7,7 +7,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -20,6 +19,7 @@ public final class KernelFiles {
   /** In a line of {@code net/dev}, after the name of the interface. */
   private static final int RECEIVED_COLUMN = 0;
   private static final int SENT_COLUMN = 8;
+  private static final int BUFFER_BYTES = 2048;
 
   private final Path proc;
   private final Path cgroups;
@@ -34,7 +34,10 @@ public final class KernelFiles {
   /** Empty if the file cannot be read. Names of processes can have any bytes, so this is not UTF-8. */
   static String text(Path file) {
     try (InputStream bytes = new FileInputStream(file.toFile())) {
-      return new String(bytes.readAllBytes(), StandardCharsets.ISO_8859_1);
+      // readAllBytes would ask for size and position first, which these files do not have.
+      byte[] buffer = new byte[BUFFER_BYTES];
+      String first = new String(buffer, 0, bytes.readNBytes(buffer, 0, BUFFER_BYTES), StandardCharsets.ISO_8859_1);
+      return first.length() < BUFFER_BYTES ? first : first + new String(bytes.readAllBytes(), StandardCharsets.ISO_8859_1);
     } catch (IOException gone) {
       return "";
     }
@@ -61,7 +64,7 @@ public final class KernelFiles {
   }
 
   static List<Long> numbers(Stream<String> words) {
-    return words.flatMapToLong(word -> number(word).stream()).boxed().toList();
+    return words.map(KernelFiles::number).filter(OptionalLong::isPresent).map(OptionalLong::getAsLong).toList();
   }
 
   static OptionalLong number(String text) {
@@ -78,9 +81,16 @@ public final class KernelFiles {
 
   /** The number in the line that begins with this name, as in {@code inactive_file 4096} or {@code VmRSS: 12 kB}. */
   static OptionalLong value(String text, String name) {
-    Optional<String> line = text.lines().filter(each -> each.length() > name.length() && each.startsWith(name)
-        && Character.isWhitespace(each.charAt(name.length()))).findFirst();
-    return line.isEmpty() ? OptionalLong.empty() : number(line.get().substring(name.length()).strip().split(" ", 2)[0]);
+    for (int at = text.indexOf(name); at >= 0; at = text.indexOf(name, at + 1)) {
+      if (at == 0 || text.charAt(at - 1) == '\n') {
+        int end = text.indexOf('\n', at);
+        String rest = text.substring(at + name.length(), end < 0 ? text.length() : end);
+        if (!rest.isEmpty() && Character.isWhitespace(rest.charAt(0))) {
+          return number(rest.replace("kB", ""));
+        }
+      }
+    }
+    return OptionalLong.empty();
   }
 
   /** Adds the traffic of all interfaces that a process sees, but for the loopback. */

@@ -23,10 +23,17 @@ public final class ProcessMeters {
   private static final long NANOS_PER_TICK = 10_000_000;
   private static final long KIB = 1024;
 
+  /** Other listings look only at new pids, and miss one that was used again since the last. */
+  private static final int FULL_LISTING_EVERY = 30;
+
+  /** A task joins its groups right after its start, or never. */
+  private static final int LOOKS_FOR_GROUP = 3;
+
   private final KernelFiles files;
 
   /** For each process: its children, and the members of the session that it leads. */
   private Map<Long, List<Long>> dependents = Map.of();
+  private Map<Long, Stat> listed = Map.of();
   private long listings;
 
   public ProcessMeters(KernelFiles files) {
@@ -65,8 +72,11 @@ public final class ProcessMeters {
 
   private void listProcesses() {
     Map<Long, List<Long>> found = new HashMap<>();
+    Map<Long, Stat> before = listings % FULL_LISTING_EVERY == 0 ? Map.of() : listed;
+    listed = new HashMap<>();
     for (long pid : files.processes()) {
-      stat(pid).ifPresent(stat -> {
+      Optional.ofNullable(before.get(pid)).or(() -> stat(pid)).ifPresent(stat -> {
+        listed.put(pid, stat);
         found.computeIfAbsent(stat.parent(), none -> new ArrayList<>()).add(pid);
         found.computeIfAbsent(stat.session(), none -> new ArrayList<>()).add(pid);
       });
@@ -83,6 +93,7 @@ public final class ProcessMeters {
     private final long startTicks;
     private final boolean ownNetwork;
     private Optional<ControlGroup> group = Optional.empty();
+    private int looksLeft = LOOKS_FOR_GROUP;
     private boolean ended;
     private long usedListing;
     private long lastTicks;
@@ -98,14 +109,16 @@ public final class ProcessMeters {
     /** Empty once the task has ended; then it reads no more files. */
     public Optional<TaskCounters> read() {
       synchronized (ProcessMeters.this) {
-        ended = ended || stat(pid).filter(stat -> !stat.ended() && stat.startTicks() == startTicks).isEmpty();
+        Optional<Stat> first = ended ? Optional.empty() : stat(pid);
+        ended = first.filter(stat -> !stat.ended() && stat.startTicks() == startTicks).isEmpty();
         if (ended) {
           return Optional.empty();
         }
-        if (group.isEmpty()) {
+        if (group.isEmpty() && looksLeft > 0) {
+          looksLeft--;
           group = joinedGroup();
         }
-        TaskCounters.Builder counters = group.flatMap(ControlGroup::read).orElseGet(this::sumOfProcesses);
+        TaskCounters.Builder counters = group.flatMap(ControlGroup::read).orElseGet(() -> sumOfProcesses(first));
         if (ownNetwork) {
           files.addNetwork(pid, counters);
         }
@@ -119,7 +132,7 @@ public final class ProcessMeters {
           .filter(place -> ControlGroup.members(files, place).contains(pid))).filter(found -> found.memory().isPresent());
     }
 
-    private TaskCounters.Builder sumOfProcesses() {
+    private TaskCounters.Builder sumOfProcesses(Optional<Stat> first) {
       // A task that comes again begins the next round.
       if (usedListing == listings || !dependents.containsKey(pid)) {
         listProcesses();
@@ -128,8 +141,12 @@ public final class ProcessMeters {
       TaskCounters.Builder counters = TaskCounters.newBuilder();
       long ticks = 0;
       for (long member : family()) {
-        ticks += stat(member).map(Stat::cpuTicks).orElse(0L);
-        addMemory(files.ofProcess(member, "status"), counters);
+        Optional<Stat> now = member == pid ? first
+            : stat(member).filter(stat -> stat.startTicks() == listed.get(member).startTicks());
+        if (now.isPresent()) {
+          ticks += now.get().cpuTicks();
+          addMemory(files.ofProcess(member, "status"), counters);
+        }
       }
       // The time of a process is lost if none of the task's waits for it. A counter must not fall.
       totalTicks += Math.max(0, ticks - lastTicks);

@@ -55,7 +55,7 @@ class KernelFilesTest {
     write("cgroup/" + path + "/cgroup.procs", members);
     write("cgroup/" + path + "/cpu.stat", "usage_usec 5000\nuser_usec 4000\n");
     write("cgroup/" + path + "/memory.current", "1000\n");
-    write("cgroup/" + path + "/memory.stat", "active_file 50\ninactive_file 300\n");
+    write("cgroup/" + path + "/memory.stat", "active_file 50\n".repeat(200) + "inactive_file 300\n");
     write("cgroup/" + path + "/io.stat", "8:0 rbytes=10 wbytes=20 rios=1 wios=2\n8:16 rbytes=1 wbytes=2 rios=1 wios=1\n");
   }
 
@@ -181,10 +181,12 @@ class KernelFilesTest {
       process(pid, 1, pid, 1);
       meters.add(all.of(Path.of("swarmd/t" + pid), pid, 77, false));
     }
-    for (int round = 0; round < 2; round++) {
+    List<Integer> rounds = new ArrayList<>();
+    for (int round = 0; round < 4; round++) {
       opened.clear();
       assertThat(meters).allSatisfy(meter -> assertThat(meter.read()).isPresent());
-      assertThat(opened).hasSize(500);
+      rounds.add(opened.size());
     }
+    assertThat(rounds).as("files opened in each round").containsExactly(400, 300, 300, 200);
   }
 }
