@@ -67,7 +67,7 @@ function chart({title, format, leastTop, unit, lines}) {
       set(ends[at], 'd', path(chosen ? [chosen] : known.slice(-1), key, top));
     });
     write(when, chosen ? `${chosen.ago >= 60 ? `${span(chosen.ago)} ` : ''}${chosen.ago % 60} s ago` : '');
-    write(scale, known.length > 0 ? format(top) : 'not measured');
+    write(scale, known.length > 0 ? format(top) : 'no earlier figures');
     set(picture, 'aria-label',
       `${title} in the last 15 minutes: ${known.length > 0 ? `at most ${format(highest)}` : 'no figures'}`);
   }
