@@ -79,6 +79,8 @@ class WireContractTest {
         PACKAGE + "Task.gave_way", PACKAGE + "Task.waits_for_others", PACKAGE + "Service.waits_for_others",
         PACKAGE + "UpdateServiceRequest.rollback_to",
         PACKAGE + "Service.scheduled_runs",
+        PACKAGE + "Service.rollout", PACKAGE + "Task.task_set",
+        PACKAGE + "Task.copy_from_node_id",
         PACKAGE + "Secret.former", PACKAGE + "Secret.still_to_replace",
         PACKAGE + "Config.former", PACKAGE + "Config.still_to_replace");
   }

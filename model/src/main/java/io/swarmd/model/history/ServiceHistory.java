@@ -11,6 +11,7 @@ import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.api.v1.ServiceVersions;
+import io.swarmd.model.service.SteeringLabels;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.visibility.VisibleFields;
 import java.time.Instant;
@@ -34,9 +35,6 @@ public final class ServiceHistory {
 
   /** How many bytes all former versions of a service may have. */
   static final int MOST_BYTES = 64 << 10;
-
-  /** Whoever stopped a service or started it did not change what it is. */
-  private static final String STOPPED = "swarmd.stopped";
 
   private ServiceHistory() {}
 
@@ -73,7 +71,7 @@ public final class ServiceHistory {
   }
 
   /**
-   * Returns the spec that brings a service back to a version. How many tasks it has, whether it is stopped, and the credentials
+   * Returns the spec that brings a service back to a version. How many tasks it has, its steering labels, and the credentials
    * for the registry stay as they are.
    */
   public static ServiceSpec back(ServiceSpec present, ServiceSpec version) {
@@ -85,9 +83,7 @@ public final class ServiceHistory {
     if (present.getTask().getContainer().hasPullOptions()) {
       back.getTaskBuilder().getContainerBuilder().setPullOptions(present.getTask().getContainer().getPullOptions());
     }
-    Optional.ofNullable(present.getAnnotations().getLabelsMap().get(STOPPED))
-        .ifPresent(value -> back.getAnnotationsBuilder().putLabels(STOPPED, value));
-    return back.build();
+    return SteeringLabels.as(present, back.build());
   }
 
   /** The part of a spec that makes a version. */
@@ -99,10 +95,7 @@ public final class ServiceHistory {
     if (kept.hasTask()) {
       kept.getTaskBuilder().clearForceUpdate();
     }
-    if (kept.getAnnotations().containsLabels(STOPPED)) {
-      kept.getAnnotationsBuilder().removeLabels(STOPPED);
-    }
-    return kept.build();
+    return SteeringLabels.without(kept.build());
   }
 
   private static ServiceVersions next(ServiceVersions known, Service before, Service after, Instant now) {

@@ -8,7 +8,7 @@ import io.swarmd.api.TaskStatus;
 import io.swarmd.api.Version;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.service.ServiceMode;
-import io.swarmd.model.service.ServiceOption;
+import io.swarmd.model.service.SteeringLabels;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskTemplate;
@@ -21,34 +21,21 @@ public final class SpecChange {
   private SpecChange() {}
 
   /**
-   * A change that a user asks for. The present spec becomes the previous one, unless the service is only stopped or started: then
+   * A change that a user asks for. The present spec becomes the previous one, unless only {@link SteeringLabels} change: then
    * a rollback still leads to what it ran before.
    *
    * @param version the version of the service that the user has seen
    */
   public static Service.Builder asked(Service service, ServiceSpec spec, Version version) {
     Service.Builder changed = to(spec, service, version).clearUpdateStatus();
-    boolean onlyStoppedOrStarted = !spec.equals(service.getSpec()) && spec.equals(stopped(spec, service.getSpec()));
-    return onlyStoppedOrStarted ? changed
+    boolean onlySteered = !spec.equals(service.getSpec()) && spec.equals(SteeringLabels.as(spec, service.getSpec()));
+    return onlySteered ? changed
         : changed.setPreviousSpec(service.getSpec()).setPreviousSpecVersion(service.getSpecVersion());
   }
 
-  /** What a rollback leads to: the previous spec, but as stopped as the service is now. */
+  /** What a rollback leads to: the previous spec, but with the steering labels of now. */
   public static ServiceSpec back(Service service) {
-    return stopped(service.getSpec(), service.getPreviousSpec());
-  }
-
-  /** Returns the second spec with the first one's label for being stopped. */
-  private static ServiceSpec stopped(ServiceSpec like, ServiceSpec spec) {
-    String label = ServiceOption.STOPPED.label();
-    Optional<String> value = ServiceOption.STOPPED.value(like.getAnnotations());
-    if (value.equals(ServiceOption.STOPPED.value(spec.getAnnotations()))) {
-      return spec;
-    }
-    ServiceSpec.Builder changed = spec.toBuilder();
-    changed.getAnnotationsBuilder().removeLabels(label);
-    value.ifPresent(text -> changed.getAnnotationsBuilder().putLabels(label, text));
-    return changed.build();
+    return SteeringLabels.as(service.getSpec(), service.getPreviousSpec());
   }
 
   private static Service.Builder to(ServiceSpec spec, Service service, Version version) {

@@ -81,7 +81,7 @@ public final class VisibleFields {
       SecretReference secret_id secret_name
       Service id
       SpreadOver spread_descriptor
-      Task id service_id node_id
+      Task id service_id node_id copy_from_node_id
       TaskStatus message err applied_by
       Topology.SegmentsEntry key value
       TunnelAdmission public_key address refusal
