@@ -71,7 +71,7 @@ public final class Cron {
   }
 
   /** Reads a length of time such as {@code 1h30m}, of at least a second. */
-  static Duration span(String text) {
+  public static Duration span(String text) {
     String span = text.strip();
     try {
       if (!span.isEmpty() && SPAN.matcher(span).matches()) {

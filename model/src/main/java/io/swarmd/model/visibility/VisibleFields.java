@@ -75,6 +75,7 @@ public final class VisibleFields {
       ReleasedAddress network_id address
       Resource id kind
       ResourceReference resource_id
+      Rollout.Trial canary_nodes failure
       RootCA ca_cert_hash
       ScheduledRuns schedule
       Secret id

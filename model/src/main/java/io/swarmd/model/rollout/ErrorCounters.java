@@ -1,0 +1,76 @@
+package io.swarmd.model.rollout;
+
+import io.swarmd.api.Annotations;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+
+/**
+ * Where a task counts its requests: the label {@code swarmd.canary.errors}, as in
+ * {@code 9090/metrics requests_total{code=~"5.."} requests_total}. Pure.
+ *
+ * @param path of the task's Prometheus page, with its leading slash
+ */
+public record ErrorCounters(int port, String path, Counter bad, Counter all) {
+
+  private static final int LONGEST = 1_000;
+  private static final String COUNTER = "([a-zA-Z_:][\\w:]*+)(?:\\{((?:[^}\"]|\"[^\"]*+\")*+)})?";
+  private static final Pattern WHOLE = Pattern.compile("(\\d{1,5})(/[!-~]*+)\\s++" + COUNTER + "\\s++" + COUNTER);
+  private static final Pattern CONDITION =
+      Pattern.compile("\\s*+([a-zA-Z_]\\w*+)\\s*+(=~|!~|!=|=)\\s*+(?:\"([^\"]*+)\"|([^\",\\s]++))\\s*+(?:,\\s*+|$)");
+
+  /** The series of one name that meet all conditions. Their sum counts. */
+  public record Counter(String name, List<Condition> conditions) {
+
+    public boolean matches(String series, Map<String, String> labels) {
+      return name.equals(series) && conditions.stream().allMatch(condition -> condition.isMetBy(labels));
+    }
+  }
+
+  /** @param operator as in Prometheus: {@code =}, {@code !=}, or {@code =~} and {@code !~} for regular expressions */
+  public record Condition(String label, String operator, String value) {
+
+    boolean isMetBy(Map<String, String> labels) {
+      String has = labels.getOrDefault(label, "");
+      return (operator.endsWith("~") ? has.matches(value) : has.equals(value)) != operator.startsWith("!");
+    }
+  }
+
+  /** Empty if the service has no such label, or one that cannot be read. */
+  public static Optional<ErrorCounters> of(Annotations service) {
+    return Optional.ofNullable(service.getLabelsMap().get(RolloutPolicy.ERRORS)).flatMap(ErrorCounters::parse);
+  }
+
+  static Optional<ErrorCounters> parse(String text) {
+    Matcher parts = WHOLE.matcher(text.strip());
+    if (text.length() > LONGEST || !parts.matches()) {
+      return Optional.empty();
+    }
+    int port = Integer.parseInt(parts.group(1));
+    return port < 1 || port > 65_535 ? Optional.empty() : counter(parts.group(3), parts.group(4)).flatMap(bad ->
+        counter(parts.group(5), parts.group(6)).map(all -> new ErrorCounters(port, parts.group(2), bad, all)));
+  }
+
+  private static Optional<Counter> counter(String name, String inBraces) {
+    String text = inBraces == null ? "" : inBraces.strip();
+    List<Condition> conditions = new ArrayList<>();
+    Matcher next = CONDITION.matcher(text);
+    for (int at = 0; at < text.length(); at = next.end()) {
+      if (!next.region(at, text.length()).lookingAt()) {
+        return Optional.empty();
+      }
+      conditions.add(new Condition(next.group(1), next.group(2), next.group(3) != null ? next.group(3) : next.group(4)));
+    }
+    Counter counter = new Counter(name, List.copyOf(conditions));
+    try {
+      conditions.forEach(condition -> condition.isMetBy(Map.of()));
+      return Optional.of(counter);
+    } catch (PatternSyntaxException unreadable) {
+      return Optional.empty();
+    }
+  }
+}

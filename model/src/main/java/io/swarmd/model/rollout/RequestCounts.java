@@ -1,0 +1,17 @@
+package io.swarmd.model.rollout;
+
+import java.util.Optional;
+
+/** The {@link ErrorCounters} of tasks, as their nodes last reported them to the leader. Thread-safe, and never blocks. */
+@FunctionalInterface
+public interface RequestCounts {
+
+  /** Knows no task. */
+  RequestCounts NONE = taskId -> Optional.empty();
+
+  /** Both count from the start of the task's program, so they only go down when that begins to count anew. */
+  record Counts(long bad, long all) {}
+
+  /** Empty if the task's counters were not reported of late. */
+  Optional<Counts> of(String taskId);
+}

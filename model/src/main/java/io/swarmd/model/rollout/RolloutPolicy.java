@@ -1,0 +1,182 @@
+package io.swarmd.model.rollout;
+
+import io.swarmd.api.Annotations;
+import io.swarmd.api.PortConfig;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.schedule.Cron;
+import io.swarmd.model.schedule.InvalidScheduleException;
+import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.service.ServiceMode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * How the labels of a service want new versions to be tried (orchestration sheet, 23.1). Pure.
+ *
+ * @param canaries how many slots change first; empty for blue-green
+ * @param promoteAfter empty if only users promote
+ * @param pausesOnFailure otherwise a version that fails is rolled back
+ * @param keepOld how long the old set of a blue-green update stays
+ */
+public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promoteAfter, boolean pausesOnFailure,
+    Optional<ErrorCounters> errors, Duration keepOld) {
+
+  public static final String CANARY = "swarmd.canary";
+  public static final String FOR = "swarmd.canary.for";
+  public static final String ON_FAILURE = "swarmd.canary.on-failure";
+  public static final String ERRORS = "swarmd.canary.errors";
+  public static final String PROMOTE = "swarmd.promote";
+  public static final String UPDATE = "swarmd.update";
+  public static final String KEEP_OLD = "swarmd.keep-old";
+  /** The value of {@link #UPDATE}. */
+  public static final String BLUE_GREEN = "blue-green";
+
+  private static final String STICKY = "swarmd.sticky";
+  private static final Duration DEFAULT_KEEP_OLD = Duration.ofMinutes(10);
+  private static final List<String> OF_TRIALS = List.of(FOR, ON_FAILURE, ERRORS);
+
+  /** A number of slots, or a percentage of them. */
+  public record Share(int amount, boolean percent) {
+
+    /** How many of these slots that is. A percentage is rounded up. */
+    public int of(long slots) {
+      return (int) Math.min(slots, percent ? Math.ceilDiv(slots * amount, 100) : amount);
+    }
+  }
+
+  public boolean blueGreen() {
+    return canaries.isEmpty();
+  }
+
+  /** Empty for a service that is updated in the usual way. */
+  public static Optional<RolloutPolicy> of(ServiceSpec spec) {
+    try {
+      return isAsked(spec.getAnnotations()) && !runsToItsEnd(spec) ? Optional.of(parse(spec.getAnnotations())) : Optional.empty();
+    } catch (Unusable unreadable) {
+      // It was stored by managers that did not know these labels.
+      return Optional.empty();
+    }
+  }
+
+  /** Whether the spec has the label that promotes the waiting version. Managers never store it. */
+  public static boolean promotes(ServiceSpec spec) {
+    return Boolean.parseBoolean(value(spec.getAnnotations(), PROMOTE, ""));
+  }
+
+  /** Jobs and services with a schedule have no updates. */
+  public static boolean runsToItsEnd(ServiceSpec spec) {
+    return ServiceMode.of(spec).job() || Schedule.isSet(spec.getAnnotations());
+  }
+
+  /** What is wrong with the labels of a service, in words for its user. */
+  public static Optional<String> fault(ServiceSpec spec) {
+    try {
+      checkNames(spec.getAnnotations());
+      oneOf(spec.getAnnotations(), PROMOTE, "true", "false");
+      if (isAsked(spec.getAnnotations())) {
+        checkFits(parse(spec.getAnnotations()), spec);
+      }
+      return Optional.empty();
+    } catch (Unusable fault) {
+      return Optional.of(fault.getMessage());
+    }
+  }
+
+  private static boolean isAsked(Annotations service) {
+    return service.containsLabels(CANARY) || service.containsLabels(UPDATE);
+  }
+
+  private static void checkNames(Annotations service) {
+    service.getLabelsMap().keySet().stream().filter(label -> label.startsWith(CANARY + ".")).sorted().forEach(label -> {
+      if (!OF_TRIALS.contains(label)) {
+        throw new Unusable(label, "there is no such label, only " + String.join(", ", OF_TRIALS));
+      }
+      if (!isAsked(service)) {
+        throw new Unusable(label, "it needs the label " + CANARY + ", or " + UPDATE + "=" + BLUE_GREEN);
+      }
+    });
+    if (service.containsLabels(KEEP_OLD) && !service.containsLabels(UPDATE)) {
+      throw new Unusable(KEEP_OLD, "it needs the label " + UPDATE + "=" + BLUE_GREEN);
+    }
+  }
+
+  private static void checkFits(RolloutPolicy policy, ServiceSpec spec) {
+    if (runsToItsEnd(spec)) {
+      throw new Unusable(policy.blueGreen() ? UPDATE : CANARY,
+          "jobs and services with a schedule have no updates: their next run has the new version");
+    }
+    if (policy.blueGreen()) {
+      againstSecondSet(spec).ifPresent(reason -> {
+        throw new Unusable(UPDATE, BLUE_GREEN + " runs two sets of tasks, but " + reason + "; use " + CANARY);
+      });
+    }
+  }
+
+  private static Optional<String> againstSecondSet(ServiceSpec spec) {
+    if (ServiceMode.of(spec) == ServiceMode.GLOBAL) {
+      return Optional.of("a global service has one task on each node");
+    }
+    if (!value(spec.getAnnotations(), STICKY, "false").equals("false")) {
+      return Optional.of("with " + STICKY + " only one task may have the data of a slot");
+    }
+    return spec.getEndpoint().getPortsList().stream().filter(port -> port.getPublishMode() == PortConfig.PublishMode.HOST)
+        .findFirst().map(port -> "the traffic of port " + port.getTargetPort() + " in host mode cannot be moved between them");
+  }
+
+  private static RolloutPolicy parse(Annotations service) {
+    if (service.containsLabels(UPDATE) && !value(service, UPDATE, "").equals(BLUE_GREEN)) {
+      throw unreadable(service, UPDATE, "is not " + BLUE_GREEN);
+    }
+    if (service.containsLabels(UPDATE) && service.containsLabels(CANARY)) {
+      throw new Unusable(CANARY, "a service has either canaries or " + UPDATE + "=" + BLUE_GREEN);
+    }
+    Optional<ErrorCounters> errors = ErrorCounters.of(service);
+    if (errors.isEmpty() && service.containsLabels(ERRORS)) {
+      throw unreadable(service, ERRORS, "is not PORT/PATH BAD ALL, such as 9090/metrics errors_total requests_total");
+    }
+    return new RolloutPolicy(service.containsLabels(CANARY) ? Optional.of(share(service)) : Optional.empty(), span(service, FOR),
+        oneOf(service, ON_FAILURE, "rollback", "pause").equals("pause"), errors,
+        value(service, KEEP_OLD, "").matches("0[smh]?") ? Duration.ZERO : span(service, KEEP_OLD).orElse(DEFAULT_KEEP_OLD));
+  }
+
+  private static Share share(Annotations service) {
+    String text = value(service, CANARY, "");
+    if (!text.matches("[1-9]\\d{0,6}|([1-9]\\d?|100) ?%")) {
+      throw unreadable(service, CANARY, "is neither a number of tasks from 1 nor a share from 1% to 100%");
+    }
+    return new Share(Integer.parseInt(text.replace("%", "").strip()), text.endsWith("%"));
+  }
+
+  private static Optional<Duration> span(Annotations service, String label) {
+    try {
+      return Optional.ofNullable(service.getLabelsMap().get(label)).map(Cron::span);
+    } catch (InvalidScheduleException unreadable) {
+      throw new Unusable(label, unreadable.getMessage());
+    }
+  }
+
+  private static String oneOf(Annotations service, String label, String usual, String other) {
+    return Stream.of(usual, other).filter(value(service, label, usual)::equals).findFirst()
+        .orElseThrow(() -> unreadable(service, label, "is neither " + usual + " nor " + other));
+  }
+
+  private static String value(Annotations service, String label, String usual) {
+    return service.getLabelsOrDefault(label, usual).strip().toLowerCase(Locale.ROOT);
+  }
+
+  private static Unusable unreadable(Annotations service, String label, String why) {
+    return new Unusable(label, "'" + service.getLabelsOrThrow(label) + "' " + why);
+  }
+
+  private static final class Unusable extends RuntimeException {
+
+    private static final long serialVersionUID = 1;
+
+    Unusable(String label, String why) {
+      super("label " + label + ": " + why, null, false, false);
+    }
+  }
+}

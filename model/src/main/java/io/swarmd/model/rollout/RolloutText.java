@@ -1,0 +1,27 @@
+package io.swarmd.model.rollout;
+
+import io.swarmd.api.Service;
+import io.swarmd.api.v1.Rollout;
+import java.util.Optional;
+
+/** Says how far a careful update has come. Pure. */
+public final class RolloutText {
+
+  private RolloutText() {}
+
+  /** One line for people; empty when no version waits for its promotion and no old set is kept. */
+  public static Optional<String> of(Service service) {
+    Rollout rollout = service.getRollout();
+    if (!rollout.hasTrial()) {
+      return rollout.hasKept() ? Optional.of("the old set of tasks is kept for a rollback") : Optional.empty();
+    }
+    // The leader keeps the message up to date.
+    return Optional.of(service.hasUpdateStatus() ? service.getUpdateStatus().getMessage() : "the new version starts");
+  }
+
+  /** Such as "1 of 10 tasks runs the new version". */
+  public static String running(long running, long all, boolean nextSet) {
+    return running + " of " + all + (all == 1 ? " task" : " tasks") + (nextSet ? " of the next set" : "")
+        + (running == 1 ? " runs" : " run") + " the new version";
+  }
+}

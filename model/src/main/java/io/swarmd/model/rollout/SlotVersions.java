@@ -1,0 +1,65 @@
+package io.swarmd.model.rollout;
+
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
+import io.swarmd.api.v1.Rollout;
+import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.service.SteeringLabels;
+import io.swarmd.model.task.Slot;
+
+/**
+ * Which version each slot of a service is to run (orchestration sheet, 23.2). An answer is the service as it would be if it had
+ * only that version and that set, so that the rules for all services apply to it. Never store it. Pure.
+ */
+public final class SlotVersions {
+
+  private SlotVersions() {}
+
+  /** Whether slots of the service may be asked for different versions. */
+  public static boolean differ(Service service) {
+    return service.getRollout().hasTrial() || service.getRollout().hasKept();
+  }
+
+  /** What the slot of this task is to run. */
+  public static Service of(Service service, Task task) {
+    return of(service, Slot.of(task), task.getTaskSet());
+  }
+
+  /** What a slot of this set is to run. */
+  public static Service of(Service service, Slot slot, long set) {
+    if (!service.hasRollout()) {
+      return service;
+    }
+    return isNewest(service, slot, set) ? newest(service, set) : previous(service, set);
+  }
+
+  /** Whether the slot is to run the service's spec, and not its previous one. */
+  public static boolean isNewest(Service service, Slot slot, long set) {
+    Rollout rollout = service.getRollout();
+    return switch (TaskRole.ofSet(rollout, set)) {
+      case SERVING, CANARY -> !rollout.hasTrial() || TaskRole.isCanary(rollout, slot);
+      case NEXT -> true;
+      case KEPT -> false;
+      case DROPPED -> !rollout.hasTrial();
+    };
+  }
+
+  /** The service with its spec for all slots. */
+  public static Service newest(Service service, long set) {
+    return service.toBuilder().setRollout(Rollout.newBuilder().setServingSet(set)).build();
+  }
+
+  /** The service with its previous spec for all slots. */
+  public static Service previous(Service service, long set) {
+    return PresentService.of(newest(service, set).toBuilder().setSpec(previousSpec(service))
+        .setSpecVersion(service.getPreviousSpecVersion()).build());
+  }
+
+  /** The previous spec, with the steering labels and the number of tasks of now. */
+  public static ServiceSpec previousSpec(Service service) {
+    ServiceSpec previous = SteeringLabels.as(service.getSpec(), service.getPreviousSpec());
+    return service.getSpec().hasReplicated() ? previous.toBuilder().setReplicated(service.getSpec().getReplicated()).build()
+        : previous;
+  }
+}
