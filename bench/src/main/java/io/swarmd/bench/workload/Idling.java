@@ -26,7 +26,7 @@ public final class Idling {
    * @param name begins the names of the services that are created; must be unused
    */
   public static void loops(Bench bench, String name, int schedules, int tasks, Duration span) {
-    run(bench, span);
+    settled(bench, "idle with " + bench.fleet().size() + " workers", span);
     for (int number = 0; number < schedules; number++) {
       ServiceSpec.Builder nightly = Services.replicated(name + "-nightly-" + number, 1).toBuilder();
       nightly.getAnnotationsBuilder().putLabels("swarmd.schedule", "0 3 1 1 *");
@@ -46,7 +46,7 @@ public final class Idling {
 
   /** The manager's compiler goes on working after a change. */
   private static void settled(Bench bench, String title, Duration span) {
-    pass(span.dividedBy(2));
+    pass(span);
     run(bench, title, span);
   }
 
