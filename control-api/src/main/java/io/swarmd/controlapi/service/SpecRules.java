@@ -30,6 +30,7 @@ import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.startorder.StartOrder;
+import io.swarmd.model.sticky.Sticky;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.List;
@@ -50,6 +51,9 @@ final class SpecRules {
         .or(() -> ContainerSetting.fault(spec.getAnnotations())).or(() -> Schedule.fault(spec.getAnnotations())).ifPresent(fault -> {
           throw Refusal.invalidArgument(fault);
         });
+    Sticky.fault(spec).ifPresent(fault -> {
+      throw Refusal.invalidArgument(fault);
+    });
     KnownValues.check(spec);
     checkAvoided(spec.getAnnotations());
   }

@@ -15,6 +15,7 @@ import io.swarmd.api.VolumePublishStatus.State;
 import io.swarmd.dispatcher.secret.ProvidedSecret;
 import io.swarmd.dispatcher.secret.ProvidedSecrets;
 import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.DockerSocketMount;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -53,7 +54,8 @@ final class AssignmentSet {
   }
 
   /** Adds or updates a task; its dependencies are read from the view. */
-  void put(Task task, StoreView view) {
+  void put(Task stored, StoreView view) {
+    Task task = Sticky.forNode(stored);
     if (!TaskContent.atLeast(task, TaskState.ASSIGNED)) {
       return;
     }

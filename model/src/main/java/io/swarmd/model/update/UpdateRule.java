@@ -5,6 +5,7 @@ import io.swarmd.api.UpdateConfig;
 import io.swarmd.api.UpdateConfig.FailureAction;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.api.UpdateStatus;
+import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 
@@ -26,6 +27,13 @@ public record UpdateRule(int parallelism, Duration delay, FailureAction failureA
 
   /** The rollback's configuration while the service rolls back, otherwise the update's. */
   public static UpdateRule of(Service service) {
+    UpdateRule rule = asWritten(service);
+    // A rollback may bring start-first back to a service that has become sticky.
+    return rule.order == UpdateOrder.START_FIRST && Sticky.isOn(service.getSpec()) ? new UpdateRule(
+        rule.parallelism, rule.delay, rule.failureAction, rule.monitor, rule.maxFailureRatio, UpdateOrder.STOP_FIRST) : rule;
+  }
+
+  private static UpdateRule asWritten(Service service) {
     if (service.getUpdateStatus().getState() == UpdateStatus.UpdateState.ROLLBACK_STARTED) {
       return service.getSpec().hasRollback() ? of(service.getSpec().getRollback()) : ABSENT;
     }

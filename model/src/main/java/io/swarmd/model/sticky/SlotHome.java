@@ -1,0 +1,91 @@
+package io.swarmd.model.sticky;
+
+import io.swarmd.api.Annotations;
+import io.swarmd.api.Extension;
+import io.swarmd.api.Node;
+import io.swarmd.api.Resource;
+import io.swarmd.model.node.NodeName;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The node that has the data of a sticky slot. Each slot has a resource of its own, so that slots are placed independently of
+ * each other. The values are its labels, which any client can read. Pure.
+ *
+ * @param nodeId empty when a user let the slot forget its node
+ * @param nodeName the node's name when this was stored, for the time after its removal
+ */
+public record SlotHome(String serviceId, long slot, String nodeId, String nodeName) {
+
+  /** The kind of the resources. */
+  public static final String KIND = "swarmd.sticky-slot";
+  /** Resources need an extension with the name of their kind. */
+  public static final Extension EXTENSION = Extension.newBuilder().setId(KIND)
+      .setAnnotations(Annotations.newBuilder().setName(KIND))
+      .setDescription("Nodes that have the data of sticky slots, kept by managers").build();
+
+  private static final String SERVICE = "service";
+  private static final String SLOT = "slot";
+  private static final String NODE = "node";
+  private static final String NODE_NAME = "node-name";
+
+  public static SlotHome on(Node node, String serviceId, long slot) {
+    return new SlotHome(serviceId, slot, node.getId(), NodeName.of(node));
+  }
+
+  /** Id and name of the slot's resource. */
+  public static String id(String serviceId, long slot) {
+    return prefix(serviceId) + slot;
+  }
+
+  /** What the ids and names of all resources of the service begin with. */
+  public static String prefix(String serviceId) {
+    return KIND + "." + serviceId + ".";
+  }
+
+  /**
+   * The id of the node that has the slot's data. A copy on any other node does not count. Empty if the slot has none: it never
+   * had a task, it was forgotten, or its service is gone or not sticky any more. Then nothing says that a copy is outdated.
+   *
+   * @param stored the resource with the {@link #id} of the slot, if there is one
+   */
+  public static Optional<String> nodeWithData(Optional<Resource> stored) {
+    return stored.flatMap(SlotHome::of).filter(home -> !home.isForgotten()).map(SlotHome::nodeId);
+  }
+
+  /** Empty for other resources. */
+  public static Optional<SlotHome> of(Resource resource) {
+    Annotations stored = resource.getAnnotations();
+    if (!resource.getKind().equals(KIND) || !stored.getLabelsOrDefault(SLOT, "").matches("[0-9]{1,18}")) {
+      return Optional.empty();
+    }
+    SlotHome home = new SlotHome(stored.getLabelsOrDefault(SERVICE, ""), Long.parseLong(stored.getLabelsOrThrow(SLOT)),
+        stored.getLabelsOrDefault(NODE, ""), stored.getLabelsOrDefault(NODE_NAME, ""));
+    return id(home.serviceId, home.slot).equals(resource.getId()) ? Optional.of(home) : Optional.empty();
+  }
+
+  /** The homes among the resources, by slot number. */
+  public static List<SlotHome> of(Collection<Resource> resources) {
+    return resources.stream().flatMap(resource -> of(resource).stream()).sorted(Comparator.comparingLong(SlotHome::slot))
+        .toList();
+  }
+
+  public boolean isForgotten() {
+    return nodeId.isEmpty();
+  }
+
+  /** The resource stays: without one, the slot would get the node of its last task again. */
+  public SlotHome forgotten() {
+    return new SlotHome(serviceId, slot, "", "");
+  }
+
+  /** The resource to store, with the version of the one that it replaces. */
+  public Resource resource(Optional<Resource> stored) {
+    String id = id(serviceId, slot);
+    return stored.map(Resource::toBuilder).orElseGet(() -> Resource.newBuilder().setId(id).setKind(KIND))
+        .setAnnotations(Annotations.newBuilder().setName(id).putLabels(SERVICE, serviceId).putLabels(SLOT, Long.toString(slot))
+            .putLabels(NODE, nodeId).putLabels(NODE_NAME, nodeName)).build();
+  }
+}
