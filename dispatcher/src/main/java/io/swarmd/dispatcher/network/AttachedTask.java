@@ -11,6 +11,7 @@ import io.swarmd.api.TaskSpec;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.IngressPort;
 import io.swarmd.api.v1.NetworkEndpoint;
+import io.swarmd.api.v1.NetworkEndpoint.Standby;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.node.NetworkCarrier;
@@ -41,18 +42,21 @@ record AttachedTask(
    * Empty if the task has no node, has ended, or uses no network.
    *
    * @param node the description of its node
+   * @param sets those of its service
    */
-  static Optional<AttachedTask> of(Task task, NodeDescription node) {
+  static Optional<AttachedTask> of(Task task, NodeDescription node, TaskSets sets) {
     if (task.getNodeId().isEmpty() || !TaskStates.onAgent(task)) {
       return Optional.empty();
     }
-    boolean serving = task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task);
+    boolean runs = task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task);
+    Standby standby = runs ? sets.standby(task) : Standby.NONE;
+    boolean serving = runs && standby == Standby.NONE;
     boolean onEngine = NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE;
     Map<Boolean, List<NetworkEndpoint>> endpoints = task.getNetworksList().stream()
         .filter(attachment -> NetworkKind.isOverlay(attachment.getNetwork()))
         .collect(Collectors.partitioningBy(attachment -> !onEngine && NetworkKind.isIngress(attachment.getNetwork()),
             Collectors.mapping(attachment -> onEngine ? EngineItems.endpoint(task, attachment, node, serving)
-                : endpoint(task, attachment, node, serving), Collectors.toList())));
+                : with(standby, endpoint(task, attachment, node, serving)), Collectors.toList())));
     List<IngressPort> ports = ingress(task.getEndpoint().getPortsList(), task.getServiceAnnotations());
     AttachedTask attached = new AttachedTask(
         task.getNodeId(), task.getServiceId(), endpoints.get(false), endpoints.get(true), ports, serving);
@@ -89,6 +93,10 @@ record AttachedTask(
         .setServing(serving)
         .addAllIngressPorts(ports)
         .build();
+  }
+
+  private static NetworkEndpoint with(Standby standby, NetworkEndpoint endpoint) {
+    return standby == Standby.NONE ? endpoint : endpoint.toBuilder().setStandby(standby).build();
   }
 
   List<String> networkIds() {

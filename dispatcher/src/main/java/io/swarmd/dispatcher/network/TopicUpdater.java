@@ -50,6 +50,9 @@ final class TopicUpdater {
   private final PublishedServices publishedServices = new PublishedServices(topics, publishedPorts);
   /** The overlay networks. */
   private final Map<String, Network> networks = new HashMap<>();
+
+  /** By service id; only of services with blue-green updates. */
+  private final Map<String, TaskSets> taskSets = new HashMap<>();
   private int dataPort = DEFAULT_DATA_PORT;
   private StoreView view;
 
@@ -116,8 +119,12 @@ final class TopicUpdater {
 
   private void update(Message object) {
     switch (object) {
-      case Task task -> members.task(task.getId(), AttachedTask.of(task, description(task.getNodeId())));
-      case Service service -> publishedServices.put(service);
+      case Task task -> members.task(task.getId(),
+          AttachedTask.of(task, description(task.getNodeId()), taskSets.getOrDefault(task.getServiceId(), TaskSets.ONE)));
+      case Service service -> {
+        publishedServices.put(service);
+        taskSets(service.getId(), TaskSets.of(service));
+      }
       case Node node -> {
         NetworkNode item = balancers.withDataAddress(NodeItem.of(node, topics.ingressId()));
         tunnelRelays.put(node, item);
@@ -146,6 +153,14 @@ final class TopicUpdater {
     }
   }
 
+  /** A promotion changes all tasks of the service before any stream is flushed, so each node gets it as one change. */
+  private void taskSets(String serviceId, TaskSets now) {
+    TaskSets before = now.equals(TaskSets.ONE) ? taskSets.remove(serviceId) : taskSets.put(serviceId, now);
+    if (!now.equals(Objects.requireNonNullElse(before, TaskSets.ONE))) {
+      view.find(Index.TASK_BY_SERVICE, serviceId).stream().filter(task -> members.knows(task.getId())).forEach(this::update);
+    }
+  }
+
   private NodeDescription description(String nodeId) {
     return view.get(Table.NODE, nodeId).map(Node::getDescription).orElse(NodeDescription.getDefaultInstance());
   }
@@ -155,6 +170,7 @@ final class TopicUpdater {
       members.task(id, Optional.empty());
     } else if (table == Table.SERVICE) {
       publishedServices.remove(id);
+      taskSets.remove(id);
     } else if (table == Table.NODE) {
       node(id, Optional.empty(), List.of());
       gossipRelays.put(id, false);

@@ -44,7 +44,8 @@ public final class NeededItems {
 
   private Optional<AttachedTask> attached(Task task) {
     return AttachedTask.of(task, view.get(Table.NODE, task.getNodeId()).map(Node::getDescription)
-        .orElse(NodeDescription.getDefaultInstance()));
+        .orElse(NodeDescription.getDefaultInstance()),
+        view.get(Table.SERVICE, task.getServiceId()).map(TaskSets::of).orElse(TaskSets.ONE));
   }
 
   public Set<NetworkChange> of(String nodeId) {

@@ -11,10 +11,13 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.PortConfig;
+import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.NetworkChange;
+import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.api.v1.Rollout;
 import io.swarmd.dispatcher.RecordingOutlet;
 import io.swarmd.dispatcher.assignment.PaceLimits;
 import io.swarmd.dispatcher.stream.OpenStream;
@@ -23,10 +26,12 @@ import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.StoreFixture;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,6 +104,50 @@ class NetworkFeedTest {
     assertThat(changes(outlet.take())).hasSize(1).noneMatch(change -> change.getEndpoint().getServing());
     store.commit(in("b1", "b", TaskState.FAILED));
     assertThat(changes(outlet.take())).contains(Removals.endpoint("net", "b1"));
+  }
+
+  private static Service web(long serving, long next) {
+    return service("web", List.of("net"), 8080).toBuilder()
+        .setRollout(Rollout.newBuilder().setServingSet(serving).setNextSet(next)).build();
+  }
+
+  private static Task ofSet(long set, String id, String nodeId) {
+    return publishing(task(id, nodeId, "web", TaskState.RUNNING, List.of("net", "ingress")), 8080).toBuilder()
+        .setTaskSet(set).build();
+  }
+
+  /** The tasks in the network "net", and the nodes behind the port. */
+  private static List<String> traffic(Collection<NetworkChange> items) {
+    return items.stream().filter(item -> !item.getRemoved()).flatMap(item -> {
+      NetworkEndpoint task = item.getEndpoint();
+      return item.hasShare() ? Stream.of("port on " + item.getShare().getNodeId())
+          : Stream.of(task.getTaskId() + " " + (task.getServing() ? "serves" : task.getStandby()))
+              .filter(line -> task.getNetworkId().equals("net"));
+    }).toList();
+  }
+
+  @Test
+  @Tag("looks-after-itself-32")
+  void aPromotionIsOneMessageThatDoesNotWait() {
+    store.commit(web(0, 0), ofSet(0, "a1", "a"), in("b1", "b", TaskState.SHUTDOWN));
+    RecordingOutlet<NetworksMessage> outlet = quiet("a");
+    store.commit(ofSet(7, "b2", "b"), web(0, 7));
+    assertThat(traffic(changes(outlet.take()))).containsExactly("b2 NEXT");
+
+    store.commit(web(7, 0));
+    List<NetworksMessage> promotion = outlet.take();
+    assertThat(promotion).hasSize(1);
+    assertThat(traffic(changes(promotion))).containsExactlyInAnyOrder("a1 KEPT", "b2 serves", "port on b");
+    assertThat(changes(promotion)).contains(Removals.share(Removals.port(PortConfig.Protocol.TCP, 8080), "a"));
+
+    store.commit(web(0, 0));
+    assertThat(traffic(changes(outlet.take()))).containsExactlyInAnyOrder("a1 serves", "b2 KEPT", "port on a");
+  }
+
+  @Test
+  void aManagerThatBeginsLaterKnowsTheSets() {
+    store.commit(web(7, 9), ofSet(0, "a1", "a"), ofSet(7, "b1", "b"), ofSet(9, "a2", "a"));
+    assertThat(traffic(changes(watch("a", 0).take()))).containsExactlyInAnyOrder("a1 KEPT", "b1 serves", "a2 NEXT", "port on b");
   }
 
   @Test

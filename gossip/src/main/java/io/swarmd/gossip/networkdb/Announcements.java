@@ -75,19 +75,29 @@ final class Announcements {
     update(changed);
   }
 
-  /** Removes old endpoints before it adds new ones, because an address may pass from one to the other. */
+  /**
+   * Removes old endpoints before it adds new ones, because an address may pass from one to the other. Those that stay are
+   * disabled last: Engines act row by row, and would otherwise have no task behind a service during a blue-green promotion.
+   */
   private void update(Set<String> ids) {
     if (ready) {
-      ids.stream().sorted().forEach(this::end);
+      Map<Boolean, List<String>> disabled = ids.stream().sorted().collect(Collectors.partitioningBy(this::isOnlyDisabled));
+      disabled.get(false).forEach(this::end);
       List<String> added = ids.stream().filter(id -> wanted.endpoints().containsKey(id) && !known.containsKey(id)).sorted()
           .toList();
       makeRoom(added);
       added.forEach(id -> known.put(id, rows.create(network, id, wanted.endpoints().get(id))));
+      disabled.get(true).forEach(this::end);
     }
     if (leaving && known.isEmpty()) {
       leaving = false;
       finished.accept(network);
     }
+  }
+
+  private boolean isOnlyDisabled(String id) {
+    Optional<Endpoint> next = Optional.ofNullable(wanted.endpoints().get(id));
+    return next.isPresent() && known.containsKey(id) && known.get(id).next(next, environment.monotonicNanos()) == Step.DISABLE;
   }
 
   private void end(String id) {

@@ -8,12 +8,18 @@ import java.util.List;
  *
  * @param local tasks of this node
  * @param remote other nodes with tasks
+ * @param kept tasks of this node whose version served before a blue-green promotion
  */
-record PortTargets(List<Target> local, List<Target> remote) {
+record PortTargets(List<Target> local, List<Target> remote, List<Target> kept) {
 
   PortTargets {
     local = List.copyOf(local);
     remote = List.copyOf(remote);
+    kept = List.copyOf(kept);
+  }
+
+  PortTargets(List<Target> local, List<Target> remote) {
+    this(local, remote, List.of());
   }
 
   List<Target> all() {
@@ -24,9 +30,10 @@ record PortTargets(List<Target> local, List<Target> remote) {
 
   /**
    * Returns the targets of connections that other nodes forward. Those nodes may learn later than this one that its last task is
-   * about to stop. Until then, their connections are forwarded again.
+   * about to stop. Until then, their connections are forwarded again. But around a promotion two nodes may each take the other
+   * for the one with the serving tasks. A connection would go back and forth between them for ever, so kept tasks answer it.
    */
   List<Target> forwarded() {
-    return local.isEmpty() ? remote : local;
+    return !local.isEmpty() ? local : kept.isEmpty() ? remote : kept;
   }
 }

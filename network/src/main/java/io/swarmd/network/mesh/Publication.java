@@ -3,6 +3,7 @@ package io.swarmd.network.mesh;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.IngressPort;
+import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.LocalTask;
 import io.swarmd.network.state.ClusterNetworks;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,17 +30,19 @@ record Publication(String ownId, ClusterNetworks state, Collection<LocalTask> ta
   /** Returns all published ports: those that managers announce, and those that a task of this node still serves. */
   Set<PortKey> ports() {
     Set<PortKey> published = new HashSet<>(state.ports().keySet());
-    Stream.of(Family.values()).forEach(family -> published.addAll(localTargets(family).keySet()));
+    Stream.of(Family.values()).forEach(family -> published.addAll(localTargets(family, LocalTask::serving).keySet()));
     return published;
   }
 
   /** @param published the ports to compute targets for */
   Map<PortKey, PortTargets> targets(Family family, Set<PortKey> published) {
-    Map<PortKey, List<Target>> here = localTargets(family);
+    Map<PortKey, List<Target>> here = localTargets(family, LocalTask::serving);
+    Map<PortKey, List<Target>> kept = localTargets(family, this::isKept);
     Map<String, IngressPeer> sentTo = reachablePeers().stream().collect(Collectors.toMap(IngressPeer::nodeId, peer -> peer));
     Map<PortKey, PortTargets> targets = new HashMap<>();
     for (PortKey key : published) {
-      targets.put(key, new PortTargets(here.getOrDefault(key, List.of()), remoteTargets(key, sentTo, family)));
+      targets.put(key, new PortTargets(
+          here.getOrDefault(key, List.of()), remoteTargets(key, sentTo, family), kept.getOrDefault(key, List.of())));
     }
     return targets;
   }
@@ -49,10 +53,16 @@ record Publication(String ownId, ClusterNetworks state, Collection<LocalTask> ta
         && !state.nodes().get(peer.nodeId()).getEngine()).collect(Collectors.toSet());
   }
 
-  private Map<PortKey, List<Target>> localTargets(Family family) {
+  private boolean isKept(LocalTask local) {
+    return !local.serving() && local.task().getNetworksList().stream()
+        .map(attachment -> state.members(attachment.getNetwork().getId()).endpoints().get(local.task().getId()))
+        .anyMatch(endpoint -> endpoint != null && endpoint.getStandby() == NetworkEndpoint.Standby.KEPT);
+  }
+
+  private Map<PortKey, List<Target>> localTargets(Family family, Predicate<LocalTask> chosen) {
     Map<PortKey, List<Target>> here = new HashMap<>();
     for (LocalTask task : tasks) {
-      if (task.serving()) {
+      if (chosen.test(task)) {
         task.outside().addresses().stream().filter(family::has).findFirst().ifPresent(address ->
             task.task().getEndpoint().getPortsList().stream().filter(Publication::isIngress).forEach(port ->
                 here.computeIfAbsent(key(port), any -> new ArrayList<>())

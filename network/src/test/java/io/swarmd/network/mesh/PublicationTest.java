@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.PortConfig.PublishMode;
+import io.swarmd.api.Task;
 import io.swarmd.api.v1.IngressPort;
 import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworkEndpoint;
+import io.swarmd.api.v1.NetworkEndpoint.Standby;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.network.LocalTask;
 import io.swarmd.network.state.ClusterNetworks;
@@ -65,6 +67,23 @@ class PublicationTest {
         .containsExactly(new Target(address("198.18.0.2"), 8080, 1));
     assertThat(seenByFirst(networks(2, Map.of(2, 1)), Family.IPV4, leaving, serving).get(WEB).forwarded())
         .containsExactly(new Target(address("172.31.0.3"), 80, 1));
+  }
+
+  @Test
+  @Tag("looks-after-itself-32")
+  void aNodeThatLagsBehindAPromotionDoesNotGetItsConnectionsBack() {
+    LocalTask idle = task("t1", false, PublishMode.INGRESS, 8080, "172.31.0.2");
+    Task.Builder attached = idle.task().toBuilder();
+    attached.addNetworksBuilder().getNetworkBuilder().setId("ingress");
+    for (Standby standby : List.of(Standby.KEPT, Standby.NEXT)) {
+      ClusterNetworks state = networks(2, Map.of(2, 1)).after(NetworksMessage.newBuilder().addChanges(NetworkChange.newBuilder()
+          .setEndpoint(NetworkEndpoint.newBuilder().setTaskId("t1").setNetworkId("ingress").setStandby(standby))).build());
+      PortTargets targets = seenByFirst(state, Family.IPV4, new LocalTask(attached.build(), idle.outside(), false)).get(WEB);
+
+      Target other = new Target(address("198.18.0.2"), 8080, 1);
+      assertThat(targets.all()).containsExactly(other);
+      assertThat(targets.forwarded()).containsExactly(standby == Standby.KEPT ? new Target(address("172.31.0.2"), 80, 1) : other);
+    }
   }
 
   /** Returns the state with a task on node 2, which is a Docker Engine. */

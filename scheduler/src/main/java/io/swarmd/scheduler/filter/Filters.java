@@ -85,6 +85,7 @@ public final class Filters {
         DiskFilter.of(task),
         HostAddressFilter.of(task),
         BuiltImageFilter.of(task),
+        BlueGreenFilter.of(task),
         ofVolumes,
         SettingFilter.of(task)).<Filter>flatMap(Optional::stream).toList(), ofVolumes.isPresent() ? volumes::position : () -> 0);
   }

@@ -40,6 +40,18 @@ class StockEngineFiltersTest {
   }
 
   @Test
+  void blueGreenTasksGoWhereTheyCanRunWithoutTraffic() {
+    Task.Builder task = Task.newBuilder();
+    assertThat(BlueGreenFilter.of(task.build())).isEmpty();
+    task.getServiceAnnotationsBuilder().putLabels("swarmd.update", "blue-green");
+    BlueGreenFilter filter = BlueGreenFilter.of(task.build()).orElseThrow();
+
+    assertThat(filter.passes(host(true))).isTrue();
+    assertThat(filter.passes(host(false))).isFalse();
+    assertThat(filter.asksFor() + ": " + filter.explain(2)).isEqualTo("swarmd for blue-green updates: no swarmd on 2 nodes");
+  }
+
+  @Test
   void anImageThatOnlyNodesHaveIsNotAskedOfARegistry() {
     Task.Builder task = Task.newBuilder();
     task.getSpecBuilder().getContainerBuilder().setImage("myapp:1@sha256:built");

@@ -23,10 +23,14 @@ final class NetworkNames {
   /** The prefix that asks for the addresses of all tasks of a service, even if it has a virtual IP. */
   static final String TASKS = "tasks.";
 
+  /** The prefix that asks for the tasks of a version that waits for its promotion. */
+  private static final String NEXT = "next.";
+
   private final NetworkMembers members;
   private final Map<String, List<NetworkService>> services = new HashMap<>();
   private final Map<String, List<NetworkEndpoint>> endpoints = new HashMap<>();
   private final Map<String, List<NetworkEndpoint>> tasks = new HashMap<>();
+  private final Map<String, List<NetworkEndpoint>> nextTasks = new HashMap<>();
   private final Map<String, NetworkEndpoint> endpointsByAddress = new HashMap<>();
   private final Map<String, NetworkService> servicesByAddress = new HashMap<>();
 
@@ -48,6 +52,9 @@ final class NetworkNames {
         .forEach(name -> endpoints.computeIfAbsent(name, none -> new ArrayList<>()).add(endpoint));
     if (endpoint.getServing() && !endpoint.getServiceId().isEmpty()) {
       tasks.computeIfAbsent(endpoint.getServiceId(), none -> new ArrayList<>()).add(endpoint);
+    }
+    if (endpoint.getStandby() == NetworkEndpoint.Standby.NEXT) {
+      nextTasks.computeIfAbsent(endpoint.getServiceId(), none -> new ArrayList<>()).add(endpoint);
     }
     endpoint.getAddressesList().forEach(address -> endpointsByAddress.put(normalized(address), endpoint));
   }
@@ -71,6 +78,11 @@ final class NetworkNames {
           services.get(name.substring(TASKS.length())).stream()
               .flatMap(service -> tasksOf(service, nodeIsReady)).distinct().toList(), false));
     }
+    List<NetworkEndpoint> next = name.startsWith(NEXT) ? nextTasksOf(name.substring(NEXT.length())) : List.of();
+    if (!next.isEmpty()) {
+      return Optional.of(
+          new NameTarget(addresses(preferred(next, task -> nodeIsReady.test(task.getNodeId()))).distinct().toList(), false));
+    }
     return Optional.ofNullable(endpoints.get(name)).map(all -> new NameTarget(
         addresses(preferred(all, NetworkEndpoint::getServing)).distinct().toList(), false));
   }
@@ -89,6 +101,12 @@ final class NetworkNames {
             : service.getVirtualAddressesList().stream().flatMap(text -> IpAddress.parse(text).stream()))
             .distinct().toList(),
         alive.stream().anyMatch(service -> service.getVirtualAddressesCount() > 0));
+  }
+
+  /** Without such tasks the name is unknown here, so that an alias like example.org does not hide next.example.org. */
+  private List<NetworkEndpoint> nextTasksOf(String serviceName) {
+    return services.getOrDefault(serviceName, List.of()).stream()
+        .flatMap(service -> nextTasks.getOrDefault(service.getServiceId(), List.of()).stream()).toList();
   }
 
   private Stream<IpAddress> tasksOf(NetworkService service, Predicate<String> nodeIsReady) {

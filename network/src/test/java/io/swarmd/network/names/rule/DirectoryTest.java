@@ -5,9 +5,12 @@ import static io.swarmd.network.names.Picture.overlay;
 import static io.swarmd.network.names.Picture.task;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.api.v1.NetworkChange;
+import io.swarmd.api.v1.NetworkEndpoint.Standby;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.names.Picture;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DirectoryTest {
@@ -28,6 +31,26 @@ class DirectoryTest {
     assertThat(whoIs("two", after)).hasSize(1);
     assertThat(whoIs("one", before)).hasSize(1);
     assertThat(whoIs("two", after.after(Picture.of()))).isEmpty();
+  }
+
+  private static NetworkChange standby(Standby standby, String name, String address) {
+    NetworkChange.Builder task = Picture.endpoint("front", "web", "n1", false, List.of(name), address).toBuilder();
+    task.getEndpointBuilder().setStandby(standby);
+    return task.build();
+  }
+
+  @Test
+  @Tag("looks-after-itself-32")
+  void onlyTheVersionThatWaitsIsNext() {
+    NetworkChange web = Picture.service("front", List.of("web", "www"));
+    NetworkChange serving = task("front", "web", List.of("blue"), "10.0.1.11/24");
+    NetworkChange kept = standby(Standby.KEPT, "red", "10.0.1.13/24");
+    Directory waits = Directory.of(
+        Picture.of(network("front"), web, serving, kept, standby(Standby.NEXT, "green", "10.0.1.12/24")));
+
+    assertThat(whoIs("next.web", waits)).hasSize(1).isEqualTo(whoIs("green", waits)).isEqualTo(whoIs("next.www", waits));
+    assertThat(whoIs("tasks.web", waits)).hasSize(1).isEqualTo(whoIs("blue", waits)).isEqualTo(whoIs("web", waits));
+    assertThat(whoIs("next.web", waits.after(Picture.of(network("front"), web, serving, kept)))).isEmpty();
   }
 
   @Test
