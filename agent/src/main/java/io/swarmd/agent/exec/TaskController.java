@@ -1,10 +1,13 @@
 package io.swarmd.agent.exec;
 
+import io.swarmd.agent.access.MetricsPage;
 import io.swarmd.agent.access.TaskAccess;
 import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.CountedRequests;
 import io.swarmd.api.v1.TaskCounters;
+import io.swarmd.model.rollout.ErrorCounters;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -77,6 +80,12 @@ public interface TaskController {
   /** When the task's container or process started. It is called after {@link #counters}, on the same thread. */
   default Optional<Instant> startedAt() {
     return Optional.empty();
+  }
+
+  /** Reads counters of requests from the task's own page. It is called after {@link #counters}, and never fails. */
+  default CompletableFuture<CountedRequests> requests(ErrorCounters asked) {
+    return access().map(access -> MetricsPage.read(access, asked)).orElseGet(() -> CompletableFuture.completedFuture(
+        CountedRequests.newBuilder().setProblem("its node cannot connect to tasks").build()));
   }
 
   /** Releases the controller's resources; the task keeps running. */

@@ -5,11 +5,16 @@ import io.swarmd.agent.exec.TaskController;
 import io.swarmd.agent.worker.TaskWatcher;
 import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.CountedRequests;
 import io.swarmd.api.v1.ReportUsageRequest;
+import io.swarmd.api.v1.ReportUsageResponse;
+import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.model.rollout.ErrorCounters;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +33,11 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
 
   private final Environment environment;
   private final EventLoop loop;
-  private final Function<ReportUsageRequest, CompletableFuture<?>> leader;
+  private final Function<ReportUsageRequest, CompletableFuture<ReportUsageResponse>> leader;
   private final Map<String, Watched> tasks = new LinkedHashMap<>();
+
+  /** What was read for the next report, by task id. */
+  private final Map<String, CountedRequests> requests = new HashMap<>();
   private volatile boolean closed;
   private boolean scheduled;
   private boolean reportedAny;
@@ -38,7 +46,7 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
   private record Watched(Task task, TaskController controller) {}
 
   /** @param leader sends a report; fails with a gRPC status */
-  public UsageReporter(Environment environment, Function<ReportUsageRequest, CompletableFuture<?>> leader) {
+  public UsageReporter(Environment environment, Function<ReportUsageRequest, CompletableFuture<ReportUsageResponse>> leader) {
     this.environment = environment;
     this.loop = environment.newLoop("agent-usage");
     this.leader = leader;
@@ -93,16 +101,32 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
       return;
     }
     ReportUsageRequest.Builder report = ReportUsageRequest.newBuilder().setClockNanos(now);
-    measure().forEach(task -> report.addTasks(task.counters()));
+    for (MeasuredTask task : measure()) {
+      CountedRequests read = requests.get(task.task().getId());
+      report.addTasks(read == null ? task.counters() : task.counters().toBuilder().setRequests(read).build());
+    }
+    requests.clear();
     // One empty report says that the last task has ended.
     if (report.getTasksCount() > 0 || reportedAny) {
       reportedAny = report.getTasksCount() > 0;
       leader.apply(report.build()).whenComplete((answer, failure) -> {
         if (failure != null && Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {
           loop.execute(() -> quietUntilNanos = now + PERIOD_IF_UNKNOWN.toNanos());
+        } else if (failure == null && answer.getReadCount() > 0) {
+          loop.execute(() -> readPages(report.getTasksList(), answer.getReadMap()));
         }
       });
     }
+  }
+
+  /** Reads the pages that the leader asks for (dispatch sheet, 14.3). Reports never wait for a task. */
+  private void readPages(List<TaskCounters> running, Map<String, String> labels) {
+    Map<String, ErrorCounters> byService = new HashMap<>();
+    labels.forEach((serviceId, label) -> ErrorCounters.parse(label).ifPresent(counters -> byService.put(serviceId, counters)));
+    running.stream().map(counters -> tasks.get(counters.getTaskId()))
+        .filter(each -> each != null && byService.containsKey(each.task().getServiceId()))
+        .forEach(each -> each.controller().requests(byService.get(each.task().getServiceId()))
+            .thenAccept(counts -> loop.execute(() -> requests.put(each.task().getId(), counts))));
   }
 
   @Override

@@ -22,8 +22,7 @@ public final class UsageServices {
     return new UsageReportsGrpc.UsageReportsImplBase() {
       @Override
       public void report(ReportUsageRequest request, StreamObserver<ReportUsageResponse> observer) {
-        answer(tracker.report(Caller.current().nodeId(), request).thenApply(taken -> ReportUsageResponse.getDefaultInstance()),
-            observer);
+        answer(tracker.report(Caller.current().nodeId(), request), observer);
       }
     };
   }

@@ -4,11 +4,13 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.ListUsageRequest;
 import io.swarmd.api.v1.ListUsageResponse;
 import io.swarmd.api.v1.ReportUsageRequest;
+import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.api.v1.UsageOf;
 import io.swarmd.api.v1.UsagePoint;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
@@ -38,6 +40,7 @@ public final class UsageTracker {
   private final Environment environment;
   private final EventLoop loop;
   private final Store store;
+  private final RequestTracker requests;
   private final Map<String, NodeReport> nodes = new HashMap<>();
   private final Curves serviceCurves = new Curves();
   private final Curves nodeCurves = new Curves();
@@ -56,13 +59,22 @@ public final class UsageTracker {
   /** @param environment closes the tracker's loop when the manager ends */
   public UsageTracker(Environment environment, Store store) {
     this.environment = environment;
+    this.requests = new RequestTracker(environment, EXPIRY);
     this.loop = environment.newLoop("usage");
     this.store = store;
   }
 
   /** Takes a node's report. Figures of tasks that are not the node's are ignored. */
-  public CompletableFuture<Void> report(String nodeId, ReportUsageRequest report) {
-    return CompletableFuture.runAsync(() -> take(nodeId, report), loop);
+  public CompletableFuture<ReportUsageResponse> report(String nodeId, ReportUsageRequest report) {
+    return CompletableFuture.supplyAsync(() -> {
+      take(nodeId, report);
+      return requests.take(nodeId, report, store.view());
+    }, loop);
+  }
+
+  /** For the leader's judgement of new versions. */
+  public RequestCounts requests() {
+    return requests;
   }
 
   private void take(String nodeId, ReportUsageRequest report) {
@@ -96,6 +108,7 @@ public final class UsageTracker {
   /** Every figure has changed since the last step. Without figures and curves there is no timer. */
   private void step() {
     scheduled = false;
+    requests.forgetExpired();
     long now = environment.monotonicNanos();
     nodes.values().removeIf(report -> isExpired(report, now));
     List<Measured> tasks = current(nodes.values().stream(), "", now);
@@ -137,6 +150,7 @@ public final class UsageTracker {
         .addAllServices(rows(tasks, Measured::serviceId)).addAllNodes(rows(tasks, Measured::nodeId));
     if (request.getTasks()) {
       answer.addAllTasks(rows(tasks, Measured::taskId));
+      answer.getTasksBuilderList().forEach(task -> requests.shown(task.getId()).ifPresent(task::setRequests));
     }
     if (request.getHistory()) {
       answer.addAllHistory(request.getServiceId().isEmpty()

@@ -2,20 +2,25 @@ package io.swarmd.dispatcher.usage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.CountedRequests;
 import io.swarmd.api.v1.ListUsageRequest;
 import io.swarmd.api.v1.ListUsageResponse;
 import io.swarmd.api.v1.ReportUsageRequest;
+import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.api.v1.UsageOf;
 import io.swarmd.api.v1.UsagePoint;
 import io.swarmd.api.v1.UsageRates;
 import io.swarmd.dispatcher.Samples;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.rollout.RequestCounts.Counts;
 import io.swarmd.store.simulated.StoreFixture;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,6 +67,57 @@ class UsageTrackerTest {
   private static UsageOf row(String id, int tasks, double cpus, long memory) {
     return UsageOf.newBuilder().setId(id).setTasks(tasks)
         .setUse(UsageRates.newBuilder().setCpus(cpus).setMemoryBytes(memory)).build();
+  }
+
+  private void tryVersion(long version) {
+    Service.Builder web = Service.newBuilder().setId("web");
+    web.getSpecBuilder().getAnnotationsBuilder().setName("web").putLabels("swarmd.canary.errors", "80/metrics bad all");
+    if (version > 0) {
+      web.getRolloutBuilder().getTrialBuilder().setVersion(version);
+    }
+    store.commit(web.build());
+  }
+
+  private Map<String, String> reportRequests(String node, CountedRequests requests) {
+    environment.runFor(Duration.ofSeconds(10));
+    CompletableFuture<ReportUsageResponse> answer = tracker.report(node, ReportUsageRequest.newBuilder()
+        .setClockNanos(environment.monotonicNanos()).addTasks(counters("db1", 0, 0))
+        .addTasks(counters("web1", 0, 0).toBuilder().setRequests(requests)).build());
+    environment.runDue();
+    return answer.resultNow().getReadMap();
+  }
+
+  private static CountedRequests counted(int bad, int all) {
+    return CountedRequests.newBuilder().setBad(bad).setAll(all).build();
+  }
+
+  @Test
+  void pagesAreReadOnlyWhileAVersionIsTried() {
+    tryVersion(0);
+    assertThat(reportRequests("n1", counted(1, 2))).isEmpty();
+    tryVersion(5);
+    assertThat(reportRequests("n2", counted(1, 2))).as("not its task").isEmpty();
+    assertThat(tracker.requests().of("web1")).isEmpty();
+
+    assertThat(reportRequests("n1", counted(1, 2))).containsOnly(Map.entry("web", "80/metrics bad all"));
+    assertThat(tracker.requests().of("web1")).contains(new Counts(1, 2));
+    environment.runFor(Duration.ofSeconds(36));
+    assertThat(tracker.requests().of("web1")).isEmpty();
+  }
+
+  @Test
+  void peopleSeeTheRequestsOfThisTrial() {
+    tryVersion(5);
+    List.of(counted(50, 1000), counted(52, 1100), counted(1, 10)).forEach(requests -> reportRequests("n1", requests));
+    assertThat(tasks().getLast().getRequests()).as("with a restart of the counters").isEqualTo(counted(3, 110));
+
+    reportRequests("n1", CountedRequests.newBuilder().setProblem("refused").build());
+    assertThat(tasks().getLast().getRequests()).isEqualTo(counted(3, 110).toBuilder().setProblem("refused").build());
+    assertThat(tracker.requests().of("web1")).isEmpty();
+
+    tryVersion(6);
+    reportRequests("n1", counted(2, 20));
+    assertThat(tasks().getLast().getRequests()).isEqualTo(counted(0, 0));
   }
 
   @Test

@@ -36,7 +36,8 @@ public record ErrorCounters(int port, String path, Counter bad, Counter all) {
 
     boolean isMetBy(Map<String, String> labels) {
       String has = labels.getOrDefault(label, "");
-      return (operator.endsWith("~") ? has.matches(value) : has.equals(value)) != operator.startsWith("!");
+      boolean fits = operator.endsWith("~") ? Pattern.matches(value, new LimitedText(has)) : has.equals(value);
+      return fits != operator.startsWith("!");
     }
   }
 
@@ -45,7 +46,8 @@ public record ErrorCounters(int port, String path, Counter bad, Counter all) {
     return Optional.ofNullable(service.getLabelsMap().get(RolloutPolicy.ERRORS)).flatMap(ErrorCounters::parse);
   }
 
-  static Optional<ErrorCounters> parse(String text) {
+  /** Empty if the value of the label cannot be read. */
+  public static Optional<ErrorCounters> parse(String text) {
     Matcher parts = WHOLE.matcher(text.strip());
     if (text.length() > LONGEST || !parts.matches()) {
       return Optional.empty();
@@ -71,6 +73,40 @@ public record ErrorCounters(int port, String path, Counter bad, Counter all) {
       return Optional.of(counter);
     } catch (PatternSyntaxException unreadable) {
       return Optional.empty();
+    }
+  }
+
+  /** Ends a match that backtracks without end. Nothing else can stop its thread. */
+  private static final class LimitedText implements CharSequence {
+
+    private final String text;
+    private int stepsLeft = 1_000_000;
+
+    LimitedText(String text) {
+      this.text = text;
+    }
+
+    @Override
+    public char charAt(int index) {
+      if (--stepsLeft < 0) {
+        throw new IllegalStateException("a regular expression takes too long");
+      }
+      return text.charAt(index);
+    }
+
+    @Override
+    public int length() {
+      return text.length();
+    }
+
+    @Override
+    public CharSequence subSequence(int start, int end) {
+      return text.subSequence(start, end);
+    }
+
+    @Override
+    public String toString() {
+      return text;
     }
   }
 }

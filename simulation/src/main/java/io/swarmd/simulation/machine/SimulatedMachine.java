@@ -6,6 +6,7 @@ import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.api.EncryptionKey;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.CountedRequests;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.loop.Environment;
@@ -39,6 +40,7 @@ public final class SimulatedMachine implements TaskExecutor {
   private final TreeMap<String, SimulatedTask> tasks = new TreeMap<>();
   private TaskBehavior behavior = TaskBehavior.ROUGH;
   private Optional<Function<Task, Optional<TaskCounters>>> meter = Optional.empty();
+  private Function<Task, CountedRequests> pages = task -> CountedRequests.newBuilder().setProblem("it has no page").build();
 
   /** @param description hardware and software of the machine */
   public SimulatedMachine(
@@ -67,6 +69,15 @@ public final class SimulatedMachine implements TaskExecutor {
 
   Optional<Function<Task, Optional<TaskCounters>>> meter() {
     return meter;
+  }
+
+  /** Sets what the Prometheus pages of tasks count. */
+  public void countRequests(Function<Task, CountedRequests> counters) {
+    pages = counters;
+  }
+
+  CountedRequests requests(Task task) {
+    return pages.apply(task);
   }
 
   TaskBehavior behavior() {

@@ -5,7 +5,9 @@ import io.swarmd.agent.exec.TaskController;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.CountedRequests;
 import io.swarmd.api.v1.TaskCounters;
+import io.swarmd.model.rollout.ErrorCounters;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -186,6 +188,11 @@ public final class SimulatedTask implements TaskController {
   @Override
   public Optional<TaskCounters> counters() {
     return machine.meter().filter(meter -> isRunning()).flatMap(meter -> meter.apply(task));
+  }
+
+  @Override
+  public CompletableFuture<CountedRequests> requests(ErrorCounters asked) {
+    return CompletableFuture.completedFuture(machine.requests(task));
   }
 
   private static CompletableFuture<Void> done() {

@@ -193,7 +193,7 @@ final class SimulatedConnection implements DispatcherClient, AuthorityClient {
   @Override
   public Call reportUsage(ReportUsageRequest request, StreamObserver<ReportUsageResponse> answer) {
     return unary(answer, (dispatcher, place, call) -> managers.usage(place).orElseThrow().report(nodeId, request)
-        .thenRun(() -> call.answer(ReportUsageResponse.getDefaultInstance())));
+        .thenAccept(call::answer));
   }
 
   @Override

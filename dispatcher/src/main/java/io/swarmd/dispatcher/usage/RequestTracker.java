@@ -1,0 +1,113 @@
+package io.swarmd.dispatcher.usage;
+
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.v1.CountedRequests;
+import io.swarmd.api.v1.ReportUsageRequest;
+import io.swarmd.api.v1.ReportUsageResponse;
+import io.swarmd.api.v1.TaskCounters;
+import io.swarmd.loop.Environment;
+import io.swarmd.model.rollout.RequestCounts;
+import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Asks nodes for the request counters of tasks whose service tries a new version, and keeps the latest (dispatch sheet, 14.3).
+ * Only the usage tracker's loop changes it; any thread may read.
+ */
+final class RequestTracker implements RequestCounts {
+
+  private final Environment environment;
+  private final Duration expiry;
+  private final Map<String, Reading> tasks = new ConcurrentHashMap<>();
+
+  /** A version that waits for its promotion, and the label that names its counters. */
+  private record Trial(long version, String label) {
+
+    static Optional<Trial> of(Service service) {
+      return !service.getRollout().hasTrial() ? Optional.empty()
+          : Optional.ofNullable(service.getSpec().getAnnotations().getLabelsMap().get(RolloutPolicy.ERRORS))
+              .map(label -> new Trial(service.getRollout().getTrial().getVersion(), label));
+    }
+  }
+
+  /**
+   * @param last the counters as they were last read
+   * @param grown by how much they have grown in this trial
+   * @param problem of the last report
+   */
+  private record Reading(Trial trial, Optional<Counts> last, Counts grown, String problem, long heardNanos) {
+
+    static Reading none(Trial trial) {
+      return new Reading(trial, Optional.empty(), new Counts(0, 0), "", 0);
+    }
+
+    Reading after(CountedRequests read, long nowNanos) {
+      if (!read.getProblem().isEmpty()) {
+        return new Reading(trial, last, grown, read.getProblem(), nowNanos);
+      }
+      Counts now = new Counts(Math.round(read.getBad()), Math.round(read.getAll()));
+      Counts from = last.map(before -> now.all() < before.all() || now.bad() < before.bad() ? new Counts(0, 0) : before)
+          .orElse(now);
+      return new Reading(trial, Optional.of(now),
+          new Counts(grown.bad() + now.bad() - from.bad(), grown.all() + now.all() - from.all()), "", nowNanos);
+    }
+  }
+
+  RequestTracker(Environment environment, Duration expiry) {
+    this.environment = environment;
+    this.expiry = expiry;
+  }
+
+  /** Takes the counts of a node's own tasks, and answers what it is to read next. */
+  ReportUsageResponse take(String nodeId, ReportUsageRequest report, StoreView view) {
+    ReportUsageResponse.Builder answer = ReportUsageResponse.newBuilder();
+    Map<String, Optional<Trial>> trials = new HashMap<>();
+    for (TaskCounters counters : report.getTasksList()) {
+      view.get(Table.TASK, counters.getTaskId()).filter(task -> task.getNodeId().equals(nodeId)).map(Task::getServiceId)
+          .ifPresent(serviceId -> trials.computeIfAbsent(serviceId, id -> view.get(Table.SERVICE, id).flatMap(Trial::of))
+              .ifPresentOrElse(trial -> {
+                answer.putRead(serviceId, trial.label());
+                take(counters, trial);
+              }, () -> tasks.remove(counters.getTaskId())));
+    }
+    return answer.build();
+  }
+
+  private void take(TaskCounters counters, Trial trial) {
+    tasks.computeIfPresent(counters.getTaskId(), (id, known) -> known.trial().equals(trial) ? known : null);
+    if (counters.hasRequests()) {
+      tasks.put(counters.getTaskId(), tasks.getOrDefault(counters.getTaskId(), Reading.none(trial))
+          .after(counters.getRequests(), environment.monotonicNanos()));
+    }
+  }
+
+  void forgetExpired() {
+    tasks.values().removeIf(this::isExpired);
+  }
+
+  private boolean isExpired(Reading reading) {
+    return environment.monotonicNanos() - reading.heardNanos() > expiry.toNanos();
+  }
+
+  private Optional<Reading> current(String taskId) {
+    return Optional.ofNullable(tasks.get(taskId)).filter(reading -> !isExpired(reading));
+  }
+
+  @Override
+  public Optional<Counts> of(String taskId) {
+    return current(taskId).filter(reading -> reading.problem().isEmpty()).flatMap(Reading::last);
+  }
+
+  /** For people: the requests since the task's page was first read in this trial. */
+  Optional<CountedRequests> shown(String taskId) {
+    return current(taskId).map(reading -> CountedRequests.newBuilder()
+        .setBad(reading.grown().bad()).setAll(reading.grown().all()).setProblem(reading.problem()).build());
+  }
+}
