@@ -23,7 +23,7 @@ final class FakeUsage extends UsageGrpc.UsageImplBase {
       answer.addServicesBuilder().setId("s1").setTasks(1).setUse(USE);
       answer.addNodesBuilder().setId("m1").setTasks(1).setUse(USE);
       if (request.getTasks()) {
-        answer.addTasksBuilder().setId("t1").setTasks(1).setUse(USE);
+        answer.addTasksBuilder().setId("t1").setTasks(1).setUse(USE).getRequestsBuilder().setBad(3).setAll(40);
       }
       if (request.getHistory()) {
         answer.addHistoryBuilder().setSecondsAgo(10).setTasks(1).getUseBuilder().setMemoryBytes(1024);

@@ -101,7 +101,8 @@ class WebPageTest {
     assertThat(visitor.get("/api/usage").body())
         .contains("\"services\":{\"s1\":{" + figures, "\"nodes\":{\"m1\":{" + figures, "\"tasks\":{},\"history\":[]");
     for (String one : new String[] {"service=s1", "node=m1"}) {
-      assertThat(visitor.get("/api/usage?" + one).body()).contains("\"tasks\":{\"t1\":{" + figures,
+      assertThat(visitor.get("/api/usage?" + one).body()).contains(
+          "\"tasks\":{\"t1\":{" + figures.replace("}", ",") + "\"requests\":{\"bad\":3.0,\"all\":40.0,",
           "\"history\":[{\"ago\":10,\"tasks\":1,\"memory\":1024},{\"ago\":0," + figures + "]");
     }
     assertThat(visitor.get("/api/usage?node=m2").body()).doesNotContain("cpus");
@@ -279,6 +280,29 @@ class WebPageTest {
     assertThat(visitor.post("/api/services/s1/version", "{\"version\":0}").body()).contains("a whole number from 1");
     assertThat(visitor.post("/api/services/s1/version", "{\"version\":1}").statusCode()).isEqualTo(200);
     assertThat(manager.serviceUpdates()).extracting(UpdateServiceRequest::getRollbackTo).containsExactly(1L);
+  }
+
+  @Test
+  void onlyTheVersionThatTheUserSawIsPromotedOrTakenBack() throws Exception {
+    Service.Builder waiting = web.toBuilder();
+    waiting.getSpecVersionBuilder().setIndex(7);
+    manager.put(waiting.build());
+    assertThat(visitor.post("/api/services/s1/promotion", "{\"seen\":7}").statusCode()).isEqualTo(404);
+    page.close();
+    serve(true);
+    assertThat(visitor.post("/api/services/s1/promotion", "{\"seen\":7}").body()).contains("no version of the service waits");
+    assertThat(visitor.post("/api/services/s1/rollback", "{\"seen\":7}").body()).contains("no old tasks are kept");
+
+    waiting.getRolloutBuilder().getTrialBuilder().setVersion(7);
+    manager.put(waiting.build());
+    assertThat(visitor.post("/api/services/s1/promotion", "{}").body()).contains("seen: the number");
+    assertThat(visitor.post("/api/services/s1/promotion", "{\"seen\":6}").body()).contains("changed meanwhile");
+    visitor.post("/api/services/s1/promotion", "{\"seen\":7}");
+    manager.put(waiting.build());
+    visitor.post("/api/services/s1/rollback", "{\"seen\":7}");
+    assertThat(manager.serviceUpdates()).satisfiesExactly(
+        first -> assertThat(first.getSpec().getAnnotations().getLabelsMap()).containsEntry("swarmd.promote", "true"),
+        second -> assertThat(second.getRollback()).isEqualTo(UpdateServiceRequest.Rollback.PREVIOUS));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.swarmd.swarmctl.service;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.schedule.PresentService;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
@@ -19,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Commands that stop, start, restart and run services as they are. */
+/** Commands that stop, start, restart, run and promote services as they are. */
 final class RunCommands {
 
   private static final List<Flag> WAITING = Flag.together(Progress.FLAGS, List.of(Progress.QUIET));
@@ -61,6 +62,15 @@ final class RunCommands {
           }
           force(spec);
         }));
+  }
+
+  static Command promote() {
+    return command("promote", "Go on with a version that waits as canaries, or as the next set of tasks", (service, spec) -> {
+      if (!service.getRollout().hasTrial()) {
+        throw new CommandException("no version of service " + name(service) + " waits for its promotion");
+      }
+      spec.getAnnotationsBuilder().putLabels(RolloutPolicy.PROMOTE, "true");
+    });
   }
 
   private static Command command(String name, String help, BiConsumer<Service, ServiceSpec.Builder> change) {

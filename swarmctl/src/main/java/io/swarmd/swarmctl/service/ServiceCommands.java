@@ -68,7 +68,7 @@ public final class ServiceCommands {
         Command.of("inspect", "Inspect services", "<service ID>...", ArgumentRule.some("service ID missing"),
             List.of(ALL, Output.FORMAT), in -> Output.each(in, typed -> inspect(in, typed))),
         ServiceCreation.command(), ServiceChanges.update(), ServiceChanges.rollback(), ServiceChanges.scale(),
-        VersionCommands.history(), VersionCommands.diff(),
+        RunCommands.promote(), VersionCommands.history(), VersionCommands.diff(),
         RunCommands.stop(), RunCommands.start(), RunCommands.restart(), RunCommands.run(),
         Command.of("remove", "Remove services", "<service ID>...", ArgumentRule.some("service ID missing"), List.of(),
             in -> in.forEachArgument(typed -> remove(in, typed))).alias("rm"),
@@ -99,6 +99,7 @@ public final class ServiceCommands {
         TaskTable.print(in, tasks, in.on(ALL.name()));
       }
       ExecJobTable.print(in, List.of(service));
+      RolloutDetails.print(in, List.of(service));
     });
   }
 
@@ -157,7 +158,11 @@ public final class ServiceCommands {
     static Command status() {
       return Command.of("status", "Show how many tasks of services run, and how their updates go", "[<service ID>...]",
           any -> {}, STANDINGS.flags(FILTERS.flag()), in -> STANDINGS.show(in, () -> rows(in, named(in)),
-              rows -> ExecJobTable.print(in, rows.stream().map(Row::service).toList())));
+              rows -> {
+                List<Service> services = rows.stream().map(Row::service).toList();
+                ExecJobTable.print(in, services);
+                RolloutDetails.print(in, services);
+              }));
     }
 
     private static List<Service> find(Invocation in) {

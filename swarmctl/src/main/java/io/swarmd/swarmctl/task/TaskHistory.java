@@ -53,12 +53,12 @@ public final class TaskHistory {
   }
 
   /** Additional data for all rows. */
-  private record RowData(Names names, WaitingReasons waiting, boolean wholeErrors, Instant now) {}
+  private record RowData(Names names, TaskRoles roles, WaitingReasons waiting, boolean wholeErrors, Instant now) {}
 
   private static final Listing<Row> TASKS = Listing.<Row>of(
       2, row -> row.task.getId(), row -> row.data.waiting.json(VisibleFields.of(row.task)))
       .column("ID", row -> row.task.getId())
-      .column("Name", row -> (row.earlier ? " \\_ " : "") + row.name())
+      .column("Name", row -> (row.earlier ? " \\_ " : "") + row.name() + row.data.roles.mark(row.task))
       .column("Image", row -> row.task.getSpec().getContainer().getImage())
       .column("Node", row -> row.data.names.node(row.task.getNodeId()))
       .column("Desired State", row -> StateWord.of(row.task.getDesiredState()))
@@ -94,7 +94,7 @@ public final class TaskHistory {
     ListTasksRequest.Filters.Builder filters = FILTERS.ask(in, ListTasksRequest.Filters.newBuilder());
     Set<String> numberedFromZero = selection.addTo(filters, in);
     List<Task> tasks = in.control().listTasks(ListTasksRequest.newBuilder().setFilters(filters).build()).getTasksList();
-    RowData data = new RowData(new Names(in).learn(tasks),
+    RowData data = new RowData(new Names(in).learn(tasks), TaskRoles.ask(in, tasks),
         in.on(Output.QUIET.name()) ? WaitingReasons.NONE : WaitingReasons.ask(in, tasks), in.on(NO_TRUNC.name()), in.now());
     return history(FILTERS.apply(in, tasks.stream().map(task -> {
       boolean numbered = task.getSlot() != 0 || numberedFromZero.contains(task.getServiceId());

@@ -18,10 +18,11 @@ public final class TaskTable {
   public static void print(Invocation in, List<Task> tasks, boolean all) {
     Columns table = Columns.table(4, "Task ID", "Service", "Slot", "Image", "Desired State", "Last State", "Node");
     Names names = new Names(in).learn(tasks);
+    TaskRoles roles = TaskRoles.ask(in, tasks);
     tasks.stream()
         .filter(task -> all || TaskStates.wanted(task))
         .sorted(Comparator.comparing(Task::getSlot, Long::compareUnsigned).thenComparing(TaskTable::newestFirst))
-        .forEach(task -> table.line(task.getId(), task.getServiceAnnotations().getName(),
+        .forEach(task -> table.line(task.getId(), task.getServiceAnnotations().getName() + roles.mark(task),
             Long.toUnsignedString(task.getSlot()), task.getSpec().getContainer().getImage(),
             task.getDesiredState().name(), lastState(in, task), names.node(task.getNodeId())));
     table.print(in.out());

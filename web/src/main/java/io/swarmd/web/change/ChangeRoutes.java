@@ -16,11 +16,12 @@ import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.Routes;
+import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.web.detail.ManagerAnswers;
 import java.util.Map;
 
-/** Changes the availability of nodes and the replicas of services, and brings services back to former versions. */
+/** Changes the availability of nodes and the replicas of services, promotes versions, and goes back to former ones. */
 public record ChangeRoutes(Managers managers) {
 
   private static final Map<String, Availability> AVAILABILITIES =
@@ -30,6 +31,8 @@ public record ChangeRoutes(Managers managers) {
   public void routes(Routes routes) {
     routes.post("/api/nodes/{id}/availability", new ManagerAnswers(this::availability))
         .post("/api/services/{id}/replicas", new ManagerAnswers(this::replicas))
+        .post("/api/services/{id}/promotion", new ManagerAnswers(this::promotion))
+        .post("/api/services/{id}/rollback", new ManagerAnswers(this::rollback))
         .post("/api/services/{id}/version", new ManagerAnswers(this::version));
   }
 
@@ -71,6 +74,42 @@ public record ChangeRoutes(Managers managers) {
     managers.control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
         .setServiceVersion(service.getMeta().getVersion()).setSpec(service.getSpec()).setRollbackTo(wanted.longValue()).build());
     return JsonNodeFactory.instance.objectNode();
+  }
+
+  private ObjectNode promotion(Call call) {
+    Service service = seen(call);
+    if (!service.getRollout().hasTrial()) {
+      throw Failure.invalid("no version of the service waits for its promotion");
+    }
+    ServiceSpec.Builder spec = service.getSpec().toBuilder();
+    spec.getAnnotationsBuilder().putLabels(RolloutPolicy.PROMOTE, "true");
+    managers.control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
+        .setServiceVersion(service.getMeta().getVersion()).setSpec(spec).build());
+    return JsonNodeFactory.instance.objectNode();
+  }
+
+  private ObjectNode rollback(Call call) {
+    Service service = seen(call);
+    if (!service.getRollout().hasTrial() && !service.getRollout().hasKept()) {
+      throw Failure.invalid("no version of the service waits for its promotion, and no old tasks are kept");
+    }
+    managers.control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
+        .setServiceVersion(service.getMeta().getVersion()).setSpec(service.getSpec())
+        .setRollback(UpdateServiceRequest.Rollback.PREVIOUS).build());
+    return JsonNodeFactory.instance.objectNode();
+  }
+
+  /** The service, if it still has the spec that the user saw. A second click must not undo the first. */
+  private Service seen(Call call) {
+    JsonNode seen = call.body().path("seen");
+    if (!seen.isIntegralNumber()) {
+      throw Failure.invalid("seen: the number of the service's version is expected");
+    }
+    Service service = service(call);
+    if (service.getSpecVersion().getIndex() != seen.longValue()) {
+      throw Failure.invalid("seen: the service was changed meanwhile; look at it again");
+    }
+    return service;
   }
 
   private Service service(Call call) {

@@ -47,7 +47,14 @@ public record UsageRoute(Managers managers) {
   }
 
   private static void byId(ObjectNode json, List<UsageOf> all) {
-    all.forEach(one -> figures(json.putObject(one.getId()).put("tasks", one.getTasks()), one.getUse()));
+    for (UsageOf one : all) {
+      ObjectNode entry = json.putObject(one.getId()).put("tasks", one.getTasks());
+      figures(entry, one.getUse());
+      if (one.hasRequests()) {
+        entry.putObject("requests").put("bad", one.getRequests().getBad()).put("all", one.getRequests().getAll())
+            .put("problem", one.getRequests().getProblem());
+      }
+    }
   }
 
   /** Leaves out what was not measured, so that the page does not show it as 0. */

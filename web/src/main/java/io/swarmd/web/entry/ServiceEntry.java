@@ -11,11 +11,14 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.UpdateStatus;
+import io.swarmd.api.v1.Rollout;
+import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.service.ServiceMode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A service as JSON, without its command, environment and mounts other than those of cluster volumes: they may contain passwords
@@ -52,7 +55,19 @@ public final class ServiceEntry {
       entry.word("update", update.getState()).text("updateMessage", update.getMessage())
           .time("updateBegan", update.getStartedAt()).time("updateEnded", update.getCompletedAt());
     }
+    if (service.hasRollout()) {
+      rollout(entry, service.getRollout()).flag("countsErrors", spec.getAnnotations().containsLabels(RolloutPolicy.ERRORS));
+    }
     return entry.toString();
+  }
+
+  /** The page finds the roles of tasks by these, so that a promotion sends one service and not all its tasks. */
+  private static Entry rollout(Entry entry, Rollout rollout) {
+    Rollout.Trial trial = rollout.getTrial();
+    return entry.number("servingSet", rollout.getServingSet()).number("nextSet", rollout.getNextSet())
+        .flag("keeps", rollout.hasKept()).flag("trial", rollout.hasTrial()).number("trialVersion", trial.getVersion())
+        .text("trialFailure", trial.getFailure()).texts("canaries", Stream.concat(
+            trial.getCanarySlotsList().stream().map(String::valueOf), trial.getCanaryNodesList().stream()).toList());
   }
 
   /** Formats a port as docker does: {@code 8080->80/tcp}. */

@@ -23,6 +23,7 @@ public final class TaskEntry {
         .text("error", status.getErr())
         .number("exit", status.getContainer().getExitCode())
         .number("version", task.getSpecVersion().getIndex())
+        .number("set", task.getTaskSet())
         .toString();
   }
 

@@ -29,11 +29,24 @@ export function runs(task) {
   return task.state === 'running' && !task.ends && !isDown(swarm.nodes.get(task.node));
 }
 
+/** Returns what a task is in the updates of its service: serving, canary, next or kept. */
+export function role(task) {
+  const service = swarm.services.get(task.service);
+  if (!service || task.ends) {
+    return 'serving';
+  }
+  if (task.set !== service.servingSet) {
+    return task.set && task.set === service.nextSet ? 'next' : 'kept';
+  }
+  const isCanary = service.canaries?.includes(String(task.slot ?? task.node)) && task.version >= service.trialVersion;
+  return isCanary ? 'canary' : 'serving';
+}
+
 /** Counts a service's tasks by state, and how many it should have; lost ones are on nodes that are down. */
 function standing(service, tasks) {
   const sum = {running: 0, lost: 0, waiting: 0, starting: 0, failing: 0, done: 0, renewed: 0, oldest: Infinity};
   for (const task of tasks) {
-    if (task.ends) {
+    if (task.ends || task.set !== service.servingSet) {
       continue;
     }
     if (runs(task)) {

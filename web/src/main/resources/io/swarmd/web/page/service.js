@@ -3,10 +3,11 @@
 import {ask} from './connection.js';
 import {curves} from './curves.js';
 import {make, show, write} from './dom.js';
-import {facts, taskName, tasksOf} from './facts.js';
+import {facts, role, taskName, tasksOf} from './facts.js';
 import {eventList} from './events.js';
 import {logs} from './logs.js';
 import {factList} from './node.js';
+import {rollout} from './rollout.js';
 import {scaling} from './scaling.js';
 import {replicas} from './services.js';
 import {fact, swarm} from './swarm.js';
@@ -53,7 +54,7 @@ function updating() {
     update(service) {
       const now = facts.standing.get(service.id);
       const isUnderWay = UNDER_WAY.has(service.update);
-      show(this.element, Boolean(UPDATES[service.update]));
+      show(this.element, Boolean(UPDATES[service.update]) && !service.trial);
       write(title, `${UPDATES[service.update]}.`);
       const isStuck = Boolean(service.update?.includes('paused'));
       this.element.classList.toggle('warn', isStuck);
@@ -70,6 +71,7 @@ export function service(id) {
   const title = make('h1');
   const standing = make('p', {class: 'summary'});
   const update = updating();
+  const trial = rollout(id);
   const why = waiting();
   const about = make('dl');
   let addresses = {};
@@ -83,7 +85,7 @@ export function service(id) {
   const output = logs(id);
   const size = scaling(id);
   const had = versions(id);
-  const here = make('div', {}, standing, size.element, update.element, why.element, about, used.element,
+  const here = make('div', {}, standing, size.element, update.element, trial.element, why.element, about, used.element,
     make('h2', {}, 'Tasks'), current.element, none, output.element, make('h2', {}, 'Past tasks'), past.element, noPast,
     make('h2', {}, 'Versions'), had.element, make('h2', {}, 'Events'), happened.element);
   let shown = '';
@@ -94,7 +96,7 @@ export function service(id) {
   let before;
 
   function fillTables() {
-    const fits = task => `${taskName(task)} ${task.state}`.toLowerCase().includes(search);
+    const fits = task => `${taskName(task)} ${task.state} ${role(task)}`.toLowerCase().includes(search);
     current.update(worstFirst(tasksOf(id).filter(fits)));
     past.update((before ?? []).filter(fits));
     output.update([...worstFirst(tasksOf(id)), ...before ?? []]);
@@ -141,6 +143,7 @@ export function service(id) {
       show(size.element, Boolean(fact('page').changes) && one.mode === 'replicated');
       size.update(one);
       update.update(one);
+      trial.update(one);
       had.update(one);
       why.update(tasksOf(id));
       used.update(usage.services[id], tasksOf(id));

@@ -26,6 +26,13 @@ function shortName(service) {
   return service.stack && service.name.startsWith(prefix) ? service.name.slice(prefix.length) : service.name;
 }
 
+function updateText(service) {
+  if (service.trial && !service.trialFailure && service.update === 'paused') {
+    return 'waits for promotion';
+  }
+  return service.update && !QUIET.has(service.update) ? service.update.replace('-', ' ') : '';
+}
+
 function create(service) {
   const row = make('tr');
   row.name = make('a', {href: `#/service/${service.id}`}, make('i', {class: 'mark'}), make('span'));
@@ -39,7 +46,7 @@ function fill(row, service) {
   const use = usage.services[service.id] ?? {};
   cells(row, COLUMNS, [row.name, replicas(service), percent(use.cpus), size(use.memory), service.image,
     (service.ports ?? []).join(', '),
-    service.update && !QUIET.has(service.update) ? service.update.replace('-', ' ') : '']);
+    updateText(service)]);
   row.classList.toggle('short', now.isShort);
 }
 

@@ -2,7 +2,7 @@
 
 import {color} from './colors.js';
 import {cells, list, make, set, show, table, write} from './dom.js';
-import {facts, nodeName, taskName} from './facts.js';
+import {facts, nodeName, role, taskName} from './facts.js';
 import {swarm} from './swarm.js';
 import {usage} from './usage.js';
 import {ago, count, moment, percent, rate, size, state} from './words.js';
@@ -31,7 +31,7 @@ function figures(task) {
 }
 
 function nameCell(task, href) {
-  const cell = make('a', {href}, make('i', {class: 'mark'}), make('span'));
+  const cell = make('a', {href}, make('i', {class: 'mark'}), make('span'), make('small', {class: 'role'}));
   cell.firstChild.style.color = color(facts.colors.get(task.service));
   return cell;
 }
@@ -53,7 +53,9 @@ export function taskTable(of, {addresses, isPast} = {}) {
   function fill(row, task) {
     row.name ??= nameCell(task, of !== 'service' ? `#/service/${task.service}` : task.node && `#/node/${task.node}`);
     set(row.name.firstChild, 'data-state', task.ends && task.state === 'running' ? 'ends' : task.state);
-    write(row.name.lastChild, taskName(task));
+    write(row.name.children[1], taskName(task));
+    write(row.name.lastChild, role(task));
+    show(row.name.lastChild, role(task) !== 'serving');
     cells(row, columns, [row.name, state(task), ago(task.since), place(task), ...addresses ? [addresses(task)] : [],
       ...isPast ? [] : figures(task), message(task)]);
     set(row.children[2], 'title', moment(task.since));

@@ -65,7 +65,11 @@ function shortage(service, now) {
 function ofService(service) {
   const now = facts.standing.get(service.id);
   const trouble = {id: service.id, href: `#/service/${service.id}`, what: service.name};
-  if (['paused', 'rollback-paused'].includes(service.update)) {
+  const waitsForPromotion = service.trial && !service.trialFailure && service.update === 'paused';
+  if (waitsForPromotion && !now.isShort) {
+    return {...trouble, text: `waits for a promotion: ${service.updateMessage ?? ''}`};
+  }
+  if (['paused', 'rollback-paused'].includes(service.update) && !waitsForPromotion) {
     return {...trouble, text: `${service.update === 'paused' ? 'update' : 'rollback'} is paused: ${service.updateMessage ?? ''}`};
   }
   if (!now.isShort) {

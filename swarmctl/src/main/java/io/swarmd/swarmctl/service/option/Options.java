@@ -13,6 +13,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.SpreadOver;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.model.restart.RestartRule;
+import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
@@ -93,6 +94,17 @@ public final class Options {
         label(Flag.text("--schedule", "", "when it runs, as cron says it ('0 3 * * *', @daily); empty for no schedule"),
             Schedule.LABEL),
         label(Flag.text("--time-zone", "UTC", "of the schedule (Europe/Berlin)"), Schedule.ZONE),
+        label(Flag.text("--canary", "", "how many tasks try a new version until it is promoted (1, 10%); empty for none"),
+            RolloutPolicy.CANARY),
+        new Option(Flag.toggle("--blue-green", "start a new version beside the old one, and move all traffic at its promotion"),
+            ModeOptions::blueGreen),
+        label(Flag.text("--canary-for", "", "promote a new version after this long without failure (10m); empty for by hand"),
+            RolloutPolicy.FOR),
+        label(Flag.text("--canary-on-failure", "rollback", "when a version fails before its promotion: rollback, pause")
+            .oneOf("rollback", "pause"), RolloutPolicy.ON_FAILURE),
+        label(Flag.text("--canary-errors", "", "counters that judge a new version ('9090/metrics errors_total requests_total')"),
+            RolloutPolicy.ERRORS),
+        label(Flag.text("--keep-old", "10m", "how long the old tasks stay after a blue-green promotion"), RolloutPolicy.KEEP_OLD),
         new Option(Flag.unsigned("--replicas-max-per-node", "0", "how many tasks one node may have, 0 for any number"),
             ModeOptions::replicasPerNode));
     static final List<Option> UPDATE = LABELS.update();
@@ -117,6 +129,14 @@ public final class Options {
           spec.getAnnotationsBuilder().putLabels(label, given.text());
         }
       });
+    }
+
+    private static void blueGreen(OptionValue given, ServiceSpec.Builder spec) {
+      if (given.on()) {
+        spec.getAnnotationsBuilder().putLabels(RolloutPolicy.UPDATE, RolloutPolicy.BLUE_GREEN);
+      } else {
+        spec.getAnnotationsBuilder().removeLabels(RolloutPolicy.UPDATE).removeLabels(RolloutPolicy.KEEP_OLD);
+      }
     }
 
     private static void mode(OptionValue given, ServiceSpec.Builder spec) {

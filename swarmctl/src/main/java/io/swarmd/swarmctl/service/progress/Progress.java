@@ -9,7 +9,10 @@ import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
 import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
+import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.api.v1.Rollout;
 import io.swarmd.api.v1.WaitingTask;
+import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.schedule.PresentService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;
@@ -146,10 +149,16 @@ public final class Progress {
       lastLine = "the run has not begun";
       return false;
     }
+    if (waitsForPromotion(stored)) {
+      display.printLine("service " + name + " waits: " + VisibleText.value(stored.getUpdateStatus().getMessage()));
+      NextSteps.of(stored).forEach(display::printLine);
+      return true;
+    }
     Service service = PresentService.of(stored);
     List<Task> current = control.listTasks(ListTasksRequest.newBuilder().setFilters(ListTasksRequest.Filters
         .newBuilder().addServiceIds(asked.getId()).setUpToDate(!scheduled)).build()).getTasksList().stream()
-        .filter(task -> !scheduled || task.getJobIteration().equals(service.getJobStatus().getJobIteration())).toList();
+        .filter(task -> !scheduled || task.getJobIteration().equals(service.getJobStatus().getJobIteration()))
+        .filter(task -> TaskRole.of(stored, task) != TaskRole.KEPT && TaskRole.of(stored, task) != TaskRole.DROPPED).toList();
     reasons.ask(current);
     ServiceProgress standing = ServiceProgress.of(asked, service, status, current, reasons::of);
     lastLine = standing.summary();
@@ -160,6 +169,13 @@ public final class Progress {
       throw new CommandException(why + seeTasks());
     });
     return isFinal(standing, steady(service));
+  }
+
+  /** That pause is no failure: the service has come as far as its labels let it. */
+  private static boolean waitsForPromotion(Service service) {
+    Rollout.Trial trial = service.getRollout().getTrial();
+    return service.getRollout().hasTrial() && trial.getFailure().isEmpty() && !trial.getPromote()
+        && service.getUpdateStatus().getState() == UpdateState.PAUSED;
   }
 
   /** A job is final when it is complete; a service when its tasks have run for a while and no update is in progress. */

@@ -1,0 +1,20 @@
+package io.swarmd.swarmctl.service.progress;
+
+import io.swarmd.api.Service;
+import java.util.List;
+
+/** What a user can type while a version waits for its promotion, or the old set of tasks is kept. Pure. */
+public final class NextSteps {
+
+  private NextSteps() {}
+
+  public static List<String> of(Service service) {
+    String name = service.getSpec().getAnnotations().getName();
+    if (service.getRollout().hasTrial()) {
+      return List.of("To promote the new version:  swarmctl service promote " + name,
+          "To take it back:             swarmctl service rollback " + name);
+    }
+    return service.getRollout().hasKept()
+        ? List.of("To give the traffic back to the kept tasks:  swarmctl service rollback " + name) : List.of();
+  }
+}
