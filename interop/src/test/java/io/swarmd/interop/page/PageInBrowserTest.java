@@ -116,6 +116,25 @@ class PageInBrowserTest {
     shows("w2 has been down for 3 min");
   }
 
+  @Test
+  void aCanaryIsShownAndPromoted() throws IOException {
+    Service.Builder waiting = TestObjects.service("s1", "web", 2).toBuilder();
+    waiting.getSpecVersionBuilder().setIndex(7);
+    waiting.getSpecBuilder().getAnnotationsBuilder().putLabels("swarmd.canary.errors", "80/metrics bad all");
+    waiting.getUpdateStatusBuilder().setState(UpdateState.PAUSED).setMessage("1 of 2 tasks runs the new version");
+    waiting.getRolloutBuilder().getTrialBuilder().setVersion(7).addCanarySlots(1);
+    Service web = waiting.build();
+    manager.put(TestObjects.node("m1", NodeRole.MANAGER), web, TestObjects.task("t2", web, 2, "m1", TaskState.RUNNING),
+        TestObjects.task("t1", web, 1, "m1", TaskState.RUNNING).toBuilder().setSpecVersion(web.getSpecVersion()).build());
+    open("#/service/s1");
+    shows("A new version waits for its promotion", "1 of 2 tasks runs the new version", "Canaries", "7.5 % of 40 requests");
+    browser.picture(PICTURES.resolve("canary.png"), true);
+
+    press("Promote");
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(manager.serviceUpdates()).singleElement()
+        .matches(update -> update.getSpec().getAnnotations().containsLabels("swarmd.promote")));
+  }
+
   @ParameterizedTest
   @CsvSource({"swarm, Services", "services, 4 of 4", "service/harmful, Why 1 task waits", "node/w1, What would draining do?",
       "networks, 10.0.1.0/24", "volumes, pending creation: no node has it", "names, Configs", "events, was deployed"})
