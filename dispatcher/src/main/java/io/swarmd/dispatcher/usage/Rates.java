@@ -17,7 +17,7 @@ record Rates(int tasks, float cpus, float memoryBytes, float received, float sen
   static Rates between(TaskCounters before, TaskCounters after, long nanos) {
     double seconds = nanos / NANOS;
     return new Rates(1,
-        rate(before.hasCpuNanos() && after.hasCpuNanos(), after.getCpuNanos() - before.getCpuNanos(), nanos),
+        rate(before.hasCpuNanos() && after.hasCpuNanos(), after.getCpuNanos() - before.getCpuNanos(), (double) nanos),
         after.hasMemoryBytes() && after.getMemoryBytes() >= 0 ? (float) after.getMemoryBytes() : Float.NaN,
         rate(before.hasReceivedBytes() && after.hasReceivedBytes(),
             after.getReceivedBytes() - before.getReceivedBytes(), seconds),
