@@ -13,11 +13,13 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Metrics;
 import io.swarmd.membership.machine.CoLocatedEngines;
+import io.swarmd.model.scaling.TaskUse;
 import io.swarmd.orchestrator.TaskOrchestrator;
 import io.swarmd.orchestrator.dependency.ChangedData;
 import io.swarmd.orchestrator.enforcer.ConstraintEnforcer;
 import io.swarmd.orchestrator.enforcer.VolumeEnforcer;
 import io.swarmd.orchestrator.reaper.TaskReaper;
+import io.swarmd.orchestrator.scaling.Scaler;
 import io.swarmd.orchestrator.schedule.ExecJobs;
 import io.swarmd.orchestrator.schedule.Schedules;
 import io.swarmd.orchestrator.schedule.TaskCommands;
@@ -51,9 +53,11 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
    * @param authorities sign them where it leaves that to others
    * @param drivers make cluster volumes
    * @param commands runs commands in tasks
+   * @param use what tasks use, as their nodes have reported it
    */
   public record Settings(SecureRandom secrets, Duration networkKeyPeriod, CertificateIssuer.Source issuers,
-      ExternalAuthorities authorities, AllocatorSettings allocation, DriverControllers drivers, TaskCommands commands) {}
+      ExternalAuthorities authorities, AllocatorSettings allocation, DriverControllers drivers, TaskCommands commands,
+      TaskUse use) {}
 
   /**
    * All control loops of the leader. A new one is added here: managers and the simulation run this list.
@@ -77,6 +81,7 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
         new LeaderLoop("reaper", shared, TaskReaper::new),
         new LeaderLoop("schedules", shared, Schedules::new),
         new LeaderLoop("exec-jobs", shared, () -> new ExecJobs(settings.commands())),
+        new LeaderLoop("scaling", shared, () -> new Scaler(settings.use())),
         new LeaderLoop("start-gate", shared, StartGate::new),
         new LeaderLoop("changed-data", shared, ChangedData::new),
         new LeaderLoop("enforcer", shared, ConstraintEnforcer::new),

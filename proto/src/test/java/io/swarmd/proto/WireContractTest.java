@@ -77,6 +77,8 @@ class WireContractTest {
         PACKAGE + "Volume.message", PACKAGE + "VolumePublishStatus.csi_node_id",
         PACKAGE + "TaskStatus.node_was_away",
         PACKAGE + "Task.gave_way", PACKAGE + "Task.waits_for_others", PACKAGE + "Service.waits_for_others",
+        PACKAGE + "Service.scaling", PACKAGE + "CreateServiceRequest.count_source", PACKAGE + "UpdateServiceRequest.count_source",
+        PACKAGE + "CreateServiceResponse.count_warning", PACKAGE + "UpdateServiceResponse.count_warning",
         PACKAGE + "UpdateServiceRequest.rollback_to",
         PACKAGE + "Service.scheduled_runs",
         PACKAGE + "Service.rollout", PACKAGE + "Task.task_set",

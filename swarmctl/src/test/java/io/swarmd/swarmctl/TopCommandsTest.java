@@ -68,6 +68,10 @@ class TopCommandsTest {
     for (String name : List.of("absent", "cache", "web")) {
       Service.Builder service = Service.newBuilder().setId("id-" + name);
       service.getSpecBuilder().getAnnotationsBuilder().setName(name);
+      if (!name.equals("cache")) {
+        service.getSpecBuilder().getReplicatedBuilder().setReplicas(3);
+        service.getSpecBuilder().getAnnotationsBuilder().putLabels("swarmd.scale.cpu", "70").putLabels("swarmd.scale.max", "9");
+      }
       line.control.services.add(service.build());
     }
     task("t1", 1, "n1", TaskState.RUNNING, TaskState.RUNNING);
@@ -115,10 +119,10 @@ class TopCommandsTest {
   @Test
   void servicesComeBusiestFirstAndNoFigureIsNoZero() {
     assertThat(table("service", "top")).containsExactly(
-        "Name|Tasks|CPU|Memory|Net In|Net Out|Disk Read|Disk Write",
-        "web|3|123.4%|96 MiB|1.5 KiB/s|3 MiB/s|0 B/s|512 B/s",
-        "cache|0|0.0%|1 MiB|-|-|-|-",
-        "absent|0|-|-|-|-|-|-");
+        "Name|Tasks|CPU|Memory|Net In|Net Out|Disk Read|Disk Write|Aim",
+        "web|3|123.4%|96 MiB|1.5 KiB/s|3 MiB/s|0 B/s|512 B/s|CPU 70% (now 62%)",
+        "cache|0|0.0%|1 MiB|-|-|-|-|-",
+        "absent|0|-|-|-|-|-|-|CPU 70%");
     assertThat(line.err).isEqualTo("1 task has " + WHY);
     assertThat(asked).isEqualTo(ListUsageRequest.getDefaultInstance());
   }

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Services that rest, as users of {@code docker} see them. Commands that would wait for tasks end, or the tests do not. */
+/**
+ * Services that rest or are scaled by load, as users of {@code docker} see them. Commands that would wait for tasks end, or the
+ * tests do not.
+ */
 @Timeout(300)
 class DockerScheduleTest {
 
@@ -94,6 +97,49 @@ class DockerScheduleTest {
         await().atMost(PATIENCE).until(() -> control.listTasks(ListTasksRequest.getDefaultInstance()).getTasksCount() == 0);
       }
     }
+  }
+
+  /** Hollow tasks have no usage figures, so only clients change the count here. */
+  @Test
+  @Tag("looks-after-itself-19")
+  @Tag("looks-after-itself-20")
+  @Tag("looks-after-itself-21")
+  @Tag("looks-after-itself-22")
+  @Tag("looks-after-itself-24")
+  void deploysDoNotFightWithScaling() throws IOException {
+    Path base = LocalSwarm.temporaryDirectory();
+    try (DockerDrivenNode node = new DockerDrivenNode(base, "alpha").createSwarm()) {
+      assertThat(node.docker("service", "create", "--no-resolve-image", "--label", "swarmd.scale.cpu=70", "img").refusal())
+          .contains("label swarmd.scale.cpu: there is no label swarmd.scale.max");
+      assertThat(deploy(node, base, ", replicas: 3")).isEqualTo("3 ");
+      assertThat(scale(node, 6)).isEqualTo("6 ");
+      assertThat(deploy(node, base, ", replicas: 3"))
+          .isEqualTo("6 service s_web keeps its 6 tasks: it is scaled by load, and the file has replicas: 3 as before");
+      assertThat(scale(node, 3)).isEqualTo("3 ");
+      assertThat(deploy(node, base, ", replicas: 4")).isEqualTo("4 ");
+      assertThat(scale(node, 50)).isEqualTo("8 service s_web gets 8 tasks, not 50: it is scaled by load from 2 to 8");
+      assertThat(deploy(node, base, "")).isEqualTo("8 ");
+    }
+  }
+
+  private static String deploy(DockerDrivenNode node, Path base, String replicas) throws IOException {
+    Path file = Files.writeString(base.resolve("scaled.yml"), """
+        version: "3.8"
+        services:
+          web:
+            image: img
+            deploy: {labels: [swarmd.scale.cpu=70, swarmd.scale.min=2, swarmd.scale.max=8]%s}
+        """.formatted(replicas));
+    return countAndWarning(node, "stack", "deploy", "-d", "--resolve-image", "never", "-c", file.toString(), "s");
+  }
+
+  private static String scale(DockerDrivenNode node, int count) {
+    return countAndWarning(node, "service", "scale", "-d", "s_web=" + count);
+  }
+
+  private static String countAndWarning(DockerDrivenNode node, String... command) {
+    String warning = node.docker(command).err().strip();
+    return node.output("service", "inspect", "--format", "{{.Spec.Mode.Replicated.Replicas}}", "s_web") + " " + warning;
   }
 
   @Test

@@ -17,6 +17,7 @@ import io.swarmd.model.node.DiskLabels;
 import io.swarmd.web.TestClient.Event;
 import io.swarmd.web.TestClient.Events;
 import io.swarmd.web.access.Access;
+import io.swarmd.web.entry.ServiceEntry;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
@@ -264,6 +265,23 @@ class WebPageTest {
       assertThat(visitor.post("/api/nodes/m2/availability", drain).statusCode()).isEqualTo(200);
       assertThat(events.next("nodes").data().at("/nodes/m2/availability").asText()).isEqualTo("drain");
     }
+  }
+
+  @Test
+  void boundsAndAimsOfScalingAreChanged() throws Exception {
+    String settings = "{\"cpu\":70,\"max\":9}";
+    assertThat(visitor.post("/api/services/s1/scaling", settings).statusCode()).isEqualTo(404);
+    page.close();
+    serve(true);
+    assertThat(visitor.post("/api/services/s1/scaling", "{\"most\":9}").body()).contains("is none of cpu, memory, min, max");
+    assertThat(visitor.post("/api/services/s1/scaling", "{}").statusCode()).as("no change, so no update").isEqualTo(200);
+    assertThat(visitor.post("/api/services/s1/scaling", settings).statusCode()).isEqualTo(200);
+    assertThat(manager.serviceUpdates()).singleElement().satisfies(update -> {
+      assertThat(update.getSpec().getAnnotations().getLabelsMap())
+          .containsEntry("swarmd.scale.cpu", "70").containsEntry("swarmd.scale.max", "9");
+      assertThat(ServiceEntry.of(web.toBuilder().setSpec(update.getSpec()).build()))
+          .contains("\"scaleRule\":\"1 to 9 tasks at CPU 70%\"", "stays until its tasks have usage figures");
+    });
   }
 
   @Test

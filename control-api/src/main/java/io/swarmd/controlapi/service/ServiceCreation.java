@@ -9,6 +9,7 @@ import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.network.Ingress;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.id.ObjectId;
+import io.swarmd.model.scaling.AskedCount;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.startorder.StartOrder;
@@ -39,7 +40,8 @@ public final class ServiceCreation {
         asked.getJobStatusBuilder().clearLastExecution();
       }
     }
-    Service service = asked.build();
+    AskedCount count = AskedCount.first(spec, request.getCountSource());
+    Service service = count.applyTo(asked).build();
     return snapshot -> {
       NetworkUse.checkNotIngress(snapshot, spec);
       PortUse.check(snapshot, spec, service.getId());
@@ -48,7 +50,7 @@ public final class ServiceCreation {
       return tx -> {
         References.checkExist(tx, spec.getTask().getContainer());
         SpecRules.checkStartOrder(tx, spec);
-        return CreateServiceResponse.newBuilder().setService(store(tx, service)).build();
+        return CreateServiceResponse.newBuilder().setService(store(tx, service)).setCountWarning(count.warning()).build();
       };
     };
   }

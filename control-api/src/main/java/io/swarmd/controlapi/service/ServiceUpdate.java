@@ -5,10 +5,12 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.UpdateStatus;
+import io.swarmd.api.v1.CountSource;
 import io.swarmd.controlapi.call.ObjectNames;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.network.Ingress;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.scaling.AskedCount;
 import io.swarmd.model.schedule.PresentService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.startorder.StartOrder;
@@ -46,10 +48,15 @@ public final class ServiceUpdate {
       PlacementAdvice.log(snapshot, spec);
       return tx -> {
         Service stored = Services.find(tx, request.getServiceId());
-        Service changed = changed(tx, stored, request);
+        boolean back = request.getRollback() == UpdateServiceRequest.Rollback.PREVIOUS && stored.hasPreviousSpec();
+        AskedCount count = AskedCount.of(stored, back ? SpecChange.back(stored) : spec,
+            back ? CountSource.COUNT_BY_HAND : request.getCountSource(), environment.now());
+        Service changed = count.applyTo(
+            changed(tx, stored, back ? request : request.toBuilder().setSpec(count.spec()).build()).toBuilder()).build();
         NetworkUse.checkIngressThere(ingressThere, changed.getSpec());
         Versions.keep(tx, stored, changed, environment.now());
-        return UpdateServiceResponse.newBuilder().setService(tx.update(Table.SERVICE, changed)).build();
+        return UpdateServiceResponse.newBuilder().setService(tx.update(Table.SERVICE, changed))
+            .setCountWarning(count.warning()).build();
       };
     };
   }

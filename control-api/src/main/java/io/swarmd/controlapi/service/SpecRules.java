@@ -26,6 +26,7 @@ import io.swarmd.model.placement.NodeRanking;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.port.PortConflict;
 import io.swarmd.model.resource.Amounts;
+import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.ServiceOption;
@@ -55,6 +56,9 @@ final class SpecRules {
       throw Refusal.invalidArgument(fault);
     });
     KnownValues.check(spec);
+    Scaling.fault(spec).ifPresent(fault -> {
+      throw Refusal.invalidArgument(fault);
+    });
     checkAvoided(spec.getAnnotations());
   }
 

@@ -11,6 +11,7 @@ import io.swarmd.api.v1.UsagePoint;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.rollout.RequestCounts;
+import io.swarmd.model.scaling.TaskUse;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
@@ -22,6 +23,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -30,7 +32,7 @@ import java.util.stream.Stream;
  * Keeps the latest figures of each task, and 15 minutes of sums for each service and node (dispatch sheet, 14.2). Nodes report to
  * the leader only, so on other managers the figures expire. Thread-safe; its state belongs to one event loop.
  */
-public final class UsageTracker {
+public final class UsageTracker implements TaskUse {
 
   private static final Duration STEP = Duration.ofSeconds(10);
   /** Two reports may get lost. */
@@ -44,6 +46,7 @@ public final class UsageTracker {
   private final Map<String, NodeReport> nodes = new HashMap<>();
   private final Curves serviceCurves = new Curves();
   private final Curves nodeCurves = new Curves();
+  private final RecentUse recent;
   private boolean scheduled;
 
   /**
@@ -62,6 +65,7 @@ public final class UsageTracker {
     this.requests = new RequestTracker(environment, EXPIRY);
     this.loop = environment.newLoop("usage");
     this.store = store;
+    this.recent = new RecentUse(environment, EXPIRY);
   }
 
   /** Takes a node's report. Figures of tasks that are not the node's are ignored. */
@@ -86,11 +90,18 @@ public final class UsageTracker {
     StoreView view = store.view();
     Map<String, Measured> tasks = HashMap.newHashMap(report.getTasksCount());
     for (TaskCounters counters : report.getTasksList()) {
-      view.get(Table.TASK, counters.getTaskId()).filter(task -> task.getNodeId().equals(nodeId)).ifPresent(task ->
-          tasks.put(task.getId(), measured(task, last.tasks().get(task.getId()), counters, passed)));
+      view.get(Table.TASK, counters.getTaskId()).filter(task -> task.getNodeId().equals(nodeId)).ifPresent(task -> {
+        tasks.put(task.getId(), measured(task, last.tasks().get(task.getId()), counters, passed));
+        recent.note(task, counters, report.getClockNanos(), view);
+      });
     }
     nodes.put(nodeId, new NodeReport(report.getClockNanos(), environment.monotonicNanos(), tasks));
     schedule();
+  }
+
+  @Override
+  public Optional<Use> of(String taskId, Duration within) {
+    return recent.of(taskId, within);
   }
 
   private static Measured measured(Task task, Measured before, TaskCounters counters, long passedNanos) {
@@ -111,6 +122,7 @@ public final class UsageTracker {
     requests.forgetExpired();
     long now = environment.monotonicNanos();
     nodes.values().removeIf(report -> isExpired(report, now));
+    recent.forgetExpired();
     List<Measured> tasks = current(nodes.values().stream(), "", now);
     serviceCurves.add(sums(tasks, Measured::serviceId), now);
     nodeCurves.add(sums(tasks, Measured::nodeId), now);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.CountSource;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Failure;
@@ -13,6 +14,7 @@ import io.swarmd.dockerapi.image.BuiltImages;
 import io.swarmd.dockerapi.network.NetworkReferences;
 import io.swarmd.dockerapi.object.ServiceShapes;
 import io.swarmd.dockerapi.shape.Member;
+import io.swarmd.model.scaling.Scaling;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -65,6 +67,23 @@ final class ServiceRequest {
     }
     call.header(CREDENTIALS).ifPresent(credentials -> put(spec, credentials));
     return built.marked(spec.build(), stored);
+  }
+
+  /**
+   * Where the count comes from, for a service that is scaled by load. Only a client that has read the service sends its runtime
+   * back; one that makes the spec from a file sends none.
+   */
+  static CountSource countSource(Call call, ServiceSpec spec) {
+    if (!Scaling.isSet(spec.getAnnotations())) {
+      return CountSource.COUNT_BY_HAND;
+    }
+    JsonNode body = call.body();
+    if (Member.find(body, "Mode").flatMap(mode -> Member.find(mode, "Replicated"))
+        .flatMap(replicated -> Member.find(replicated, "Replicas")).isEmpty()) {
+      return CountSource.COUNT_NOT_GIVEN;
+    }
+    return Member.find(body, "TaskTemplate").flatMap(task -> Member.find(task, "Runtime"))
+        .filter(runtime -> !runtime.asText().isEmpty()).isPresent() ? CountSource.COUNT_BY_HAND : CountSource.COUNT_OF_FILE;
   }
 
   private static void put(ServiceSpec.Builder spec, String credentials) {

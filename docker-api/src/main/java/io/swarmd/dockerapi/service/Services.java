@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.CreateServiceResponse;
 import io.swarmd.api.GetServiceRequest;
 import io.swarmd.api.ListServiceStatusesRequest;
 import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
@@ -14,6 +15,7 @@ import io.swarmd.api.RemoveServiceRequest;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.v1.AdviseOnServiceRequest;
 import io.swarmd.dockerapi.cluster.Filters;
 import io.swarmd.dockerapi.cluster.Managers;
@@ -28,6 +30,7 @@ import io.swarmd.dockerapi.object.ServiceShapes;
 import io.swarmd.model.service.AdviceRule;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Routes of services. */
 public final class Services {
@@ -104,10 +107,11 @@ public final class Services {
 
   private Reply create(Call call) {
     ServiceSpec spec = requests.spec(call);
-    Service created = managers.control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build())
-        .getService();
+    CreateServiceResponse answer = managers.control().createService(
+        CreateServiceRequest.newBuilder().setSpec(spec).setCountSource(ServiceRequest.countSource(call, spec)).build());
+    Service created = answer.getService();
     ObjectNode json = JsonNodeFactory.instance.objectNode().put("ID", created.getId());
-    json.set("Warnings", ServiceWarnings.of(created, managers));
+    json.set("Warnings", ServiceWarnings.of(created, answer.getCountWarning(), managers));
     return new Reply.Json(201, json);
   }
 
@@ -126,10 +130,11 @@ public final class Services {
       request.setRollback(UpdateServiceRequest.Rollback.PREVIOUS).setSpec(service.getSpec());
     } else {
       request.setSpec(requests.changed(call, service));
+      request.setCountSource(ServiceRequest.countSource(call, request.getSpec()));
     }
-    Service changed = managers.control().updateService(request.build()).getService();
+    UpdateServiceResponse answer = managers.control().updateService(request.build());
     ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.set("Warnings", ServiceWarnings.of(changed, managers));
+    json.set("Warnings", ServiceWarnings.of(answer.getService(), answer.getCountWarning(), managers));
     return Reply.ok(json);
   }
 
@@ -145,8 +150,9 @@ public final class Services {
     private ServiceWarnings() {}
 
     /** Returns null when there are none, as Engines do. */
-    static JsonNode of(Service stored, Managers managers) {
-      List<String> warnings = AdviceRule.concerns(stored.getSpec()) ? ask(stored, managers) : List.of();
+    static JsonNode of(Service stored, String ofCount, Managers managers) {
+      List<String> advice = AdviceRule.concerns(stored.getSpec()) ? ask(stored, managers) : List.of();
+      List<String> warnings = Stream.concat(Stream.of(ofCount).filter(text -> !text.isEmpty()), advice.stream()).toList();
       if (warnings.isEmpty()) {
         return JsonNodeFactory.instance.nullNode();
       }

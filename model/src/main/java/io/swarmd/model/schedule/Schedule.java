@@ -62,7 +62,7 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
   }
 
   /** Whether the service has tasks of an image whose name ends so. */
-  static boolean runsImage(Service service, String ending) {
+  public static boolean runsImage(Service service, String ending) {
     boolean runs = !service.getSpec().hasReplicated() || service.getSpec().getReplicated().getReplicas() > 0;
     return runs && !ServiceOption.STOPPED.isOn(service.getSpec())
         && ImageName.of(service.getSpec().getTask().getContainer().getImage()).path().endsWith(ending);

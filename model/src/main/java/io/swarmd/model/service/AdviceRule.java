@@ -5,6 +5,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.model.engine.EngineNeed;
 import io.swarmd.model.resource.Available;
+import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.ExecJob;
 
 /** Decides for which services clients ask the managers for advice after storing them. */
@@ -22,7 +23,7 @@ public final class AdviceRule {
         + task.getPlacement().getPreferencesCount() + task.getPlacement().getConstraintsCount() > 0
         || task.getContainer().getMountsList().stream().anyMatch(mount -> mount.getType() == Mount.Type.CLUSTER)
         || spec.getAnnotations().containsLabels(SWARM_CRONJOB) || EngineNeed.of(task).isPresent()
-        || ExecJob.isEnabled(spec)
+        || ExecJob.isEnabled(spec) || Scaling.isSet(spec.getAnnotations())
         || Available.asksForAny(Available.reservedBy(task));
   }
 }

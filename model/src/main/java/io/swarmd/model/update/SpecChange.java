@@ -7,6 +7,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.Version;
 import io.swarmd.model.drift.TaskDrift;
+import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.SteeringLabels;
 import io.swarmd.model.startorder.StartOrder;
@@ -33,9 +34,11 @@ public final class SpecChange {
         : changed.setPreviousSpec(service.getSpec()).setPreviousSpecVersion(service.getSpecVersion());
   }
 
-  /** What a rollback leads to: the previous spec, but with the steering labels of now. */
+  /** What a rollback leads to: the previous spec, but with the steering labels of now, and the count that the load asks for. */
   public static ServiceSpec back(Service service) {
-    return SteeringLabels.as(service.getSpec(), service.getPreviousSpec());
+    ServiceSpec back = SteeringLabels.as(service.getSpec(), service.getPreviousSpec());
+    return Scaling.of(service.getSpec()).isEmpty() ? back
+        : back.toBuilder().setReplicated(service.getSpec().getReplicated()).build();
   }
 
   private static Service.Builder to(ServiceSpec spec, Service service, Version version) {
@@ -63,7 +66,8 @@ public final class SpecChange {
         ? to(spec, service, version).build() : asked(service, spec, version).build();
   }
 
-  private static boolean isUpdating(Service service) {
+  /** Whether an update or a rollback runs or is paused. */
+  public static boolean isUpdating(Service service) {
     return switch (service.getUpdateStatus().getState()) {
       case UPDATING, PAUSED, ROLLBACK_STARTED, ROLLBACK_PAUSED -> true;
       case UNKNOWN, COMPLETED, ROLLBACK_COMPLETED, UNRECOGNIZED -> false;

@@ -24,6 +24,7 @@ import io.swarmd.model.port.PortNumber;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.resource.GenericResources;
+import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceOption;
@@ -60,7 +61,7 @@ final class ServiceAdvice {
   private ServiceAdvice() {}
 
   static List<String> of(Service service, StoreView view) {
-    return Stream.of(onExecJobs(service, view),
+    return Stream.of(onExecJobs(service, view), onScaling(service, view),
         onSchedule(service, view), onVolumes(service, view), onNodes(service, view).stream(),
         onNetworks(service, view).stream(), KnownKeys.spreadWarnings(service.getSpec().getTask().getPlacement()).stream())
         .flatMap(texts -> texts).toList();
@@ -74,6 +75,26 @@ final class ServiceAdvice {
         : Schedule.warning(service.getSpec().getAnnotations()).stream();
   }
 
+  static Stream<String> onScaling(Service service, StoreView view) {
+    if (!Scaling.isSet(service.getSpec().getAnnotations())) {
+      return Stream.empty();
+    }
+    if (Scaling.isOfHelper(service.getSpec().getAnnotations())
+        && view.all(Table.SERVICE).stream().anyMatch(Scaling::runsHelper)) {
+      return Stream.of(
+          "remove the service docker-swarm-autoscaler, as managers follow its labels themselves; it scales this one until then");
+    }
+    return Scaling.unreadable(service.getSpec()).or(() -> mayRunOnEngines(service, view) ? Optional.of(
+        "keep its tasks on nodes that run swarmd: stock Docker Engines send no usage figures, so it does not shrink there")
+        : Optional.empty()).stream();
+  }
+
+  private static boolean mayRunOnEngines(Service service, StoreView view) {
+    List<Constraint> constraints = Constraint.parseOrNone(service.getSpec().getTask().getPlacement().getConstraintsList());
+    return view.all(Table.NODE).stream().filter(ReadyFilter::ready)
+        .anyMatch(node -> NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE && Constraint.allMatch(constraints, node));
+  }
+
   static Stream<String> onExecJobs(Service service, StoreView view) {
     Stream<String> wrong = ExecJob.warnings(service.getSpec()).stream();
     if (ExecJob.of(service.getSpec()).isEmpty()) {
@@ -83,10 +104,7 @@ final class ServiceAdvice {
       return Stream.concat(wrong,
           Stream.of("remove the service ofelia, as managers run its job-exec labels themselves; it runs them until then"));
     }
-    List<Constraint> constraints = Constraint.parseOrNone(service.getSpec().getTask().getPlacement().getConstraintsList());
-    boolean engines = view.all(Table.NODE).stream().filter(ReadyFilter::ready)
-        .anyMatch(node -> NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE && Constraint.allMatch(constraints, node));
-    return engines ? Stream.concat(wrong, Stream.of(
+    return mayRunOnEngines(service, view) ? Stream.concat(wrong, Stream.of(
         "keep a task on a node that runs swarmd: the commands of ofelia's labels cannot run in tasks on stock Docker Engines"))
         : wrong;
   }

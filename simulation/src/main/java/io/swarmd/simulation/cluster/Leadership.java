@@ -5,6 +5,7 @@ import io.swarmd.allocator.key.NetworkKeyRotation;
 import io.swarmd.api.v1.CommandEnd;
 import io.swarmd.api.v1.TaskCommand;
 import io.swarmd.dispatcher.Dispatcher;
+import io.swarmd.dispatcher.usage.UsageTracker;
 import io.swarmd.identity.external.ExternalAuthorities;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.loop.Metrics;
@@ -35,7 +36,7 @@ final class Leadership {
   private Optional<Dispatcher> dispatcher = Optional.empty();
 
   Leadership(ProcessEnvironment environment, Store store, ManagerGroup group, String nodeId, DriverControllers drivers,
-      Observer observer) {
+      UsageTracker usage, Observer observer) {
     this.environment = environment;
     this.store = store;
     this.group = group;
@@ -44,7 +45,7 @@ final class Leadership {
     this.loops = LeaderLoop.all(environment, new SharedLoop(environment, "loops"), group, new LeaderLoop.Settings(
         new Secrets(environment.random()), NetworkKeyRotation.PERIOD, SimulatedIssuer::of,
         ExternalAuthorities.unreachable(), AllocatorSettings.DEFAULTS,
-        drivers.whileLeading(store), this::runCommand));
+        drivers.whileLeading(store), this::runCommand, usage));
     store.onLeadership(environment.newLoop("leadership"), this::changed);
   }
 

@@ -72,12 +72,13 @@ public final class SimulatedManager {
   void start() {
     ProcessEnvironment process = new ProcessEnvironment(machine, clockShift);
     LocalStore store = LocalStore.start(process, group.log(member), Metrics.NONE);
-    Leadership leadership = new Leadership(process, store, members, place(), drivers, observer);
+    UsageTracker usage = new UsageTracker(process, store);
+    Leadership leadership = new Leadership(process, store, members, place(), drivers, usage, observer);
     ControlService control =
         new ControlService(process, observer.storeOf("control-api", store), members, Runnable::run);
     NetworkFeed networks = new NetworkFeed(process, store, NetworkLimits.standard());
     running = Optional.of(new Running(process, store, leadership, control, networks,
-        new NodeCertificateService(store, process), new UsageTracker(process, store)));
+        new NodeCertificateService(store, process), usage));
     observer.managerStarted(store);
   }
 

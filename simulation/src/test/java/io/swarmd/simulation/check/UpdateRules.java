@@ -6,10 +6,13 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateConfig.FailureAction;
 import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.model.scaling.AskedCount;
+import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.update.SpecChange;
 import io.swarmd.model.update.UpdateRule;
 import io.swarmd.simulation.machine.SimulatedTask;
 import io.swarmd.store.Change;
@@ -67,7 +70,7 @@ final class UpdateRules {
     Service before = change.old();
     Service now = change.object();
     if (before.getUpdateStatus().equals(now.getUpdateStatus()) && before.getSpec().equals(now.getSpec())
-        || ScheduleRules.isAbout(now)) {
+        || ScheduleRules.isAbout(now) || scaledByLoad(before, now)) {
       return;
     }
     if (follows(before, now) || ConfigRules.changed(before, now)) {
@@ -94,11 +97,19 @@ final class UpdateRules {
     }
   }
 
+  /** Whether only the count has changed, as the labels of the service allow. */
+  private static boolean scaledByLoad(Service before, Service now) {
+    long count = now.getSpec().getReplicated().getReplicas();
+    return Scaling.of(before.getSpec()).filter(scaling -> scaling.bounded(count) == count).isPresent()
+        && now.equals(before.toBuilder().setMeta(now.getMeta()).setScaling(now.getScaling())
+            .setSpec(AskedCount.withCount(before.getSpec(), count)).build());
+  }
+
   /** Whether a user requested the update or rollback, which is always allowed. */
   private static boolean asked(Service before, Service now) {
     return !now.hasUpdateStatus() && now.hasPreviousSpec() && now.getPreviousSpec().equals(before.getSpec())
         || state(now) == UpdateState.ROLLBACK_STARTED && now.getPreviousSpec().equals(before.getSpec())
-            && (now.getUpdateStatus().getMessage().equals(ASKED) && now.getSpec().equals(before.getPreviousSpec())
+            && (now.getUpdateStatus().getMessage().equals(ASKED) && now.getSpec().equals(SpecChange.back(before))
             || now.getUpdateStatus().getMessage().startsWith(ASKED + " to version "));
   }
 
@@ -118,7 +129,7 @@ final class UpdateRules {
         case COMPLETED -> true;
         case PAUSED -> action == FailureAction.PAUSE;
         case ROLLBACK_STARTED -> action == FailureAction.ROLLBACK
-            && now.getSpec().equals(before.getPreviousSpec()) && !now.hasPreviousSpec();
+            && now.getSpec().equals(SpecChange.back(before)) && !now.hasPreviousSpec();
         default -> false;
       };
       case ROLLBACK_STARTED -> state(now) == UpdateState.ROLLBACK_COMPLETED

@@ -2,6 +2,7 @@ package io.swarmd.swarmctl.service;
 
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.CreateServiceResponse;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
 import io.swarmd.api.ListServicesRequest;
@@ -14,6 +15,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceRequest.Rollback;
+import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.v1.AdviseOnServiceRequest;
 import io.swarmd.model.constraint.UnknownLabels;
 import io.swarmd.model.service.AdviceRule;
@@ -160,6 +162,7 @@ public final class ServiceCommands {
           any -> {}, STANDINGS.flags(FILTERS.flag()), in -> STANDINGS.show(in, () -> rows(in, named(in)),
               rows -> {
                 List<Service> services = rows.stream().map(Row::service).toList();
+                ScalingTable.print(in, services);
                 ExecJobTable.print(in, services);
                 RolloutDetails.print(in, services);
               }));
@@ -213,8 +216,10 @@ public final class ServiceCommands {
 
     private static void run(Invocation in) {
       ServiceSpec spec = in.arguments().isEmpty() ? likeTheOriginal(in) : likeDocker(in);
-      Service service = in.control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build()).getService();
+      CreateServiceResponse answer = in.control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build());
+      Service service = answer.getService();
       in.out().println(service.getId());
+      ManagerWarnings.print(in, answer.getCountWarning());
       UnknownLabelWarnings.print(in, service.getSpec());
       ManagerWarnings.print(in, service);
       Progress.follow(in, service);
@@ -334,8 +339,10 @@ public final class ServiceCommands {
         }
         ServiceSpec.Builder spec = stored.getSpec().toBuilder();
         TaskCount.set(Long.parseLong(argument.substring(equals + 1)), spec);
-        scaled.add(send(in, stored, spec.build(), Rollback.NONE));
-        in.out().println(argument.substring(0, equals) + " scaled to " + argument.substring(equals + 1));
+        Service changed = send(in, stored, spec.build(), Rollback.NONE);
+        scaled.add(changed);
+        in.out().println(argument.substring(0, equals) + " scaled to "
+            + (changed.hasScaling() ? changed.getSpec().getReplicated().getReplicas() : argument.substring(equals + 1)));
       }
       scaled.forEach(service -> Progress.follow(in, service));
     }
@@ -345,7 +352,9 @@ public final class ServiceCommands {
     }
 
     private static Service send(Invocation in, UpdateServiceRequest.Builder request) {
-      return in.control().updateService(request.build()).getService();
+      UpdateServiceResponse answer = in.control().updateService(request.build());
+      ManagerWarnings.print(in, answer.getCountWarning());
+      return answer.getService();
     }
 
     private static UpdateServiceRequest.Builder request(Service stored, ServiceSpec spec) {
@@ -373,6 +382,13 @@ public final class ServiceCommands {
     private static final long SECONDS = 10;
 
     private ManagerWarnings() {}
+
+    /** Prints a warning that came with the answer to a change, unless it is empty. */
+    public static void print(Invocation in, String warning) {
+      if (!warning.isEmpty()) {
+        in.err().println("Warning: " + warning);
+      }
+    }
 
     /** Errors are ignored: the service is already stored, and managers of SwarmKit do not have this service. */
     public static void print(Invocation in, Service service) {

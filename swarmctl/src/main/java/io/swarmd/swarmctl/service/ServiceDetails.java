@@ -11,6 +11,8 @@ import io.swarmd.api.Service;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.model.resource.Amounts;
+import io.swarmd.model.scaling.Scaling;
+import io.swarmd.model.scaling.ScalingText;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.lookup.Names;
 import io.swarmd.swarmctl.text.Addresses;
@@ -39,6 +41,11 @@ final class ServiceDetails {
     if (!service.getSpec().hasGlobal()) {
       details.property("Replicas", replicas);
     }
+    ScalingText.reason(service).ifPresent(reason -> {
+      details.section("Scaling");
+      Scaling.of(service.getSpec()).ifPresent(scaling -> details.property(" Rule", ScalingText.rule(scaling)));
+      details.property(" Reason", reason).optional(" Last Change", ScalingTable.lastChange(in, service));
+    });
     if (service.hasJobStatus()) {
       details.property("Iteration", Long.toUnsignedString(service.getJobStatus().getJobIteration().getIndex()));
       if (service.getJobStatus().hasLastExecution()) {

@@ -9,8 +9,10 @@ import io.swarmd.api.CreateConfigRequest;
 import io.swarmd.api.CreateNetworkRequest;
 import io.swarmd.api.CreateSecretRequest;
 import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.CreateServiceResponse;
 import io.swarmd.api.CreateVolumeRequest;
 import io.swarmd.api.Driver;
+import io.swarmd.api.GetServiceRequest;
 import io.swarmd.api.IPAMConfig;
 import io.swarmd.api.ListConfigsRequest;
 import io.swarmd.api.ListNetworksRequest;
@@ -27,7 +29,9 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateConfigRequest;
 import io.swarmd.api.UpdateSecretRequest;
 import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.VolumeSpec;
+import io.swarmd.api.v1.CountSource;
 import io.swarmd.compose.file.FileAccess;
 import io.swarmd.compose.problem.ComposeException;
 import io.swarmd.compose.problem.Problem;
@@ -35,6 +39,7 @@ import io.swarmd.compose.project.FileObject;
 import io.swarmd.compose.project.Network;
 import io.swarmd.compose.project.Project;
 import io.swarmd.compose.project.Storage;
+import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.Stack;
@@ -117,7 +122,8 @@ final class StackDeployment {
     List<Service> deployed = wanted.values().stream().map(this::withIds).map(this::put).toList();
     // Wrong labels of helpers are not refused, so only a warning says that a job never runs.
     deployed.stream()
-        .filter(service -> ExecJob.isEnabled(service.getSpec()) || Schedule.isOfHelper(service.getSpec().getAnnotations()))
+        .filter(service -> ExecJob.isEnabled(service.getSpec()) || Schedule.isOfHelper(service.getSpec().getAnnotations())
+            || Scaling.isSet(service.getSpec().getAnnotations()))
         .forEach(service -> ManagerWarnings.print(in, service));
     deployed.forEach(service -> Progress.follow(in, service));
   }
@@ -339,11 +345,29 @@ final class StackDeployment {
     Service stored = services.get(name);
     if (stored == null) {
       say("Creating service " + name);
-      return in.control().createService(CreateServiceRequest.newBuilder().setSpec(withLogin(spec)).build()).getService();
+      CreateServiceResponse created = in.control().createService(
+          CreateServiceRequest.newBuilder().setSpec(withLogin(spec)).setCountSource(countSource(spec)).build());
+      ManagerWarnings.print(in, created.getCountWarning());
+      return created.getService();
+    }
+    if (Scaling.isSet(stored.getSpec().getAnnotations())) {
+      // Its count may have changed while images were built.
+      stored = in.control().getService(GetServiceRequest.newBuilder().setServiceId(stored.getId()).build()).getService();
     }
     say("Updating service " + name + " (id: " + stored.getId() + ")");
-    return in.control().updateService(UpdateServiceRequest.newBuilder().setServiceId(stored.getId())
-        .setServiceVersion(stored.getMeta().getVersion()).setSpec(withLogin(kept(spec, stored.getSpec()))).build()).getService();
+    UpdateServiceResponse updated = in.control().updateService(UpdateServiceRequest.newBuilder().setServiceId(stored.getId())
+        .setServiceVersion(stored.getMeta().getVersion()).setSpec(withLogin(kept(spec, stored.getSpec())))
+        .setCountSource(countSource(spec)).build());
+    ManagerWarnings.print(in, updated.getCountWarning());
+    return updated.getService();
+  }
+
+  private CountSource countSource(ServiceSpec spec) {
+    if (!Scaling.isSet(spec.getAnnotations())) {
+      return CountSource.COUNT_BY_HAND;
+    }
+    String key = spec.getAnnotations().getName().substring(project.name().length() + 1);
+    return project.services().get(key).deploy().replicas().isPresent() ? CountSource.COUNT_OF_FILE : CountSource.COUNT_NOT_GIVEN;
   }
 
   private ServiceSpec withLogin(ServiceSpec spec) {

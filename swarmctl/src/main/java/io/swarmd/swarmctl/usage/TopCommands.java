@@ -8,6 +8,7 @@ import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resources;
 import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.ListNodeCapacitiesRequest;
@@ -17,6 +18,8 @@ import io.swarmd.api.v1.NodeCapacity;
 import io.swarmd.api.v1.UsageOf;
 import io.swarmd.api.v1.UsageRates;
 import io.swarmd.model.node.DiskLabels;
+import io.swarmd.model.scaling.Aim;
+import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.swarmctl.command.ArgumentRule;
@@ -78,6 +81,7 @@ public final class TopCommands {
         .column("Tasks", row -> Long.toString(row.tasks))
         .column("CPU", row -> Figures.cpu(row.use(), 0))
         .column("Memory", row -> Figures.memory(row.use(), 0)))
+        .column("Aim", TopCommands::aims)
         .wide().column("ID", TopCommands::id);
     Listing<Row<Placed>> tasks = tasks(true);
     return Command.of("top", "Show the CPU, memory, network and disk that services use, or the tasks of one", "[<service ID>]",
@@ -116,6 +120,18 @@ public final class TopCommands {
                 ListTasksRequest.Filters.newBuilder().addNodeIds(id)));
           }
         });
+  }
+
+  /** Each aim of a service that is scaled by load, with what a task uses as that aim counts it. */
+  private static String aims(Row<Service> row) {
+    ServiceSpec spec = row.object.getSpec();
+    return Scaling.of(spec).map(scaling -> scaling.aims().stream().map(aim -> {
+      boolean cpu = aim.kind() == Aim.Kind.CPU;
+      double used = cpu ? row.use().getCpus() : (double) row.use().getMemoryBytes();
+      double whole = aim.kind().whole(spec.getTask().getResources()) * row.usage.getTasks();
+      boolean known = cpu ? row.use().hasCpus() : row.use().hasMemoryBytes();
+      return aim.text() + (known ? " (now " + Math.round(100 * used / whole) + "%)" : "");
+    }).collect(Collectors.joining(", "))).orElse(Figures.NONE);
   }
 
   private static Listing<Row<Placed>> tasks(boolean withNode) {

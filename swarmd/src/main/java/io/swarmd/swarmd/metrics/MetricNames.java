@@ -44,6 +44,7 @@ final class MetricNames {
       Map.entry("swarm_raft_transaction_latency_seconds", "From making an entry of the log until its outcome is known."),
       Map.entry("swarm_service_failures_total", "Tasks that ended with an error while they were to run."),
       Map.entry("swarm_service_restarts_total", "Tasks that replaced one that had ended by itself."),
+      Map.entry("swarm_service_tasks_max", "The most tasks of a service that is scaled by load."),
       Map.entry("swarm_service_tasks_running", "Tasks of a service that run and are to run."),
       Map.entry("swarm_service_tasks_wanted", "Tasks that a service is to have; jobs have none of these."),
       Map.entry("swarm_service_update", "1 for the state of a service's last update."),

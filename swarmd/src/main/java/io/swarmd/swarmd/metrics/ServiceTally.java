@@ -4,8 +4,10 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.PresentService;
 import io.swarmd.model.service.ServiceMode;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** The metrics of one service. */
@@ -15,11 +17,13 @@ final class ServiceTally {
    * The published values.
    *
    * @param wanted how many tasks should run; empty for a job, which ends
+   * @param most the highest count of a service that is scaled by load
    * @param restarts tasks that replaced one that had ended by itself
    * @param failures tasks that ended with an error while they were to run
    * @param update {@code UNKNOWN} when there was none
    */
-  record Reading(String name, OptionalLong wanted, long running, long restarts, long failures, UpdateState update) {}
+  record Reading(String name, OptionalLong wanted, Optional<Long> most, long running, long restarts, long failures,
+      UpdateState update) {}
 
   static final Service GONE = Service.getDefaultInstance();
 
@@ -63,8 +67,8 @@ final class ServiceTally {
   }
 
   Reading read() {
-    return new Reading(service.getSpec().getAnnotations().getName(), wanted(), running, restarts, failures,
-        service.getUpdateStatus().getState());
+    return new Reading(service.getSpec().getAnnotations().getName(), wanted(), Scaling.of(service.getSpec()).map(Scaling::max),
+        running, restarts, failures, service.getUpdateStatus().getState());
   }
 
   private OptionalLong wanted() {

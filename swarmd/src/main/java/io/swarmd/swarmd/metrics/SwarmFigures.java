@@ -67,6 +67,8 @@ public final class SwarmFigures implements MultiCollector {
             .map(name -> point(Labels.of("hostname", name), 1))),
         gauge("swarm_service_tasks_wanted", services.stream().filter(service -> service.wanted().isPresent())
             .map(service -> point(of(service), (double) service.wanted().getAsLong()))),
+        gauge("swarm_service_tasks_max", services.stream()
+            .flatMap(service -> service.most().stream().map(most -> point(of(service), most.doubleValue())))),
         gauge("swarm_service_tasks_running", services.stream()
             .map(service -> point(of(service), (double) service.running()))),
         gauge("swarm_service_update", services.stream().filter(service -> service.update() != UpdateState.UNKNOWN)

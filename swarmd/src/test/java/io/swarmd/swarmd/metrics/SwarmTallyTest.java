@@ -11,6 +11,7 @@ import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.StoreFixture;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
@@ -56,7 +57,7 @@ class SwarmTallyTest {
   void aTaskThatFailsAndIsReplacedIsARestart() {
     store.commit(web(2, UpdateState.UNKNOWN), task("a", TaskState.RUNNING, TaskState.RUNNING));
     assertThat(read().services()).containsExactly(
-        new ServiceTally.Reading("web", OptionalLong.of(2), 1, 0, 0, UpdateState.UNKNOWN));
+        new ServiceTally.Reading("web", OptionalLong.of(2), Optional.empty(), 1, 0, 0, UpdateState.UNKNOWN));
     store.commit(task("a", TaskState.RUNNING, TaskState.FAILED));
     assertThat(read().services().getFirst().running()).isZero();
     assertThat(read().services().getFirst().failures()).isOne();

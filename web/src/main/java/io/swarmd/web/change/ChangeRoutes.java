@@ -17,6 +17,7 @@ import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.web.detail.ManagerAnswers;
 import java.util.Map;
@@ -33,6 +34,7 @@ public record ChangeRoutes(Managers managers) {
         .post("/api/services/{id}/replicas", new ManagerAnswers(this::replicas))
         .post("/api/services/{id}/promotion", new ManagerAnswers(this::promotion))
         .post("/api/services/{id}/rollback", new ManagerAnswers(this::rollback))
+        .post("/api/services/{id}/scaling", new ManagerAnswers(this::scaling))
         .post("/api/services/{id}/version", new ManagerAnswers(this::version));
   }
 
@@ -60,9 +62,33 @@ public record ChangeRoutes(Managers managers) {
     }
     ServiceSpec.Builder spec = service.getSpec().toBuilder();
     spec.getReplicatedBuilder().setReplicas(wanted.intValue());
-    managers.control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
-        .setServiceVersion(service.getMeta().getVersion()).setSpec(spec).build());
-    return JsonNodeFactory.instance.objectNode();
+    return resize(service, spec);
+  }
+
+  /** Replaces all labels for scaling by load; an empty object removes them. Managers check the values. */
+  private ObjectNode scaling(Call call) {
+    JsonNode wanted = call.body();
+    if (!wanted.isObject()) {
+      throw Failure.invalid("an object with cpu, memory, min and max is expected");
+    }
+    Service service = service(call);
+    ServiceSpec.Builder spec = service.getSpec().toBuilder().setAnnotations(Scaling.without(service.getSpec().getAnnotations()));
+    wanted.properties().forEach(setting -> {
+      String label = "swarmd.scale." + setting.getKey();
+      if (!Scaling.LABELS.contains(label)) {
+        throw Failure.invalid(VisibleText.value(setting.getKey()) + " is none of cpu, memory, min, max");
+      }
+      spec.getAnnotationsBuilder().putLabels(label, setting.getValue().asText());
+    });
+    // An update that changes nothing would take the place of the previous spec.
+    return spec.build().equals(service.getSpec()) ? JsonNodeFactory.instance.objectNode() : resize(service, spec);
+  }
+
+  private ObjectNode resize(Service service, ServiceSpec.Builder spec) {
+    String warning = managers.control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
+        .setServiceVersion(service.getMeta().getVersion()).setSpec(spec).build()).getCountWarning();
+    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+    return warning.isEmpty() ? answer : answer.put("warning", warning);
   }
 
   private ObjectNode version(Call call) {

@@ -12,7 +12,11 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.Rollout;
+import io.swarmd.api.v1.ScalingStatus;
 import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.scaling.Aim;
+import io.swarmd.model.scaling.Scaling;
+import io.swarmd.model.scaling.ScalingText;
 import io.swarmd.model.service.ServiceMode;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,6 +54,7 @@ public final class ServiceEntry {
     Resources limits = task.getResources().getLimits();
     entry.number("reservedCpus", reserved.getNanoCpus()).number("reservedMemory", reserved.getMemoryBytes())
         .number("cpuLimit", limits.getNanoCpus()).number("memoryLimit", limits.getMemoryBytes());
+    scaling(service, entry);
     if (service.hasUpdateStatus()) {
       UpdateStatus update = service.getUpdateStatus();
       entry.word("update", update.getState()).text("updateMessage", update.getMessage())
@@ -68,6 +73,20 @@ public final class ServiceEntry {
         .flag("keeps", rollout.hasKept()).flag("trial", rollout.hasTrial()).number("trialVersion", trial.getVersion())
         .text("trialFailure", trial.getFailure()).texts("canaries", Stream.concat(
             trial.getCanarySlotsList().stream().map(String::valueOf), trial.getCanaryNodesList().stream()).toList());
+  }
+
+  private static void scaling(Service service, Entry entry) {
+    ScalingText.reason(service).ifPresent(reason -> entry.text("scaleReason", reason));
+    Scaling.of(service.getSpec()).ifPresent(scaling -> {
+      ScalingStatus status = service.getScaling();
+      entry.text("scaleRule", ScalingText.rule(scaling)).number("scaleMin", scaling.min()).number("scaleMax", scaling.max())
+          .flag("scaleAtMax", status.getReason() == ScalingStatus.Reason.AT_MAX);
+      scaling.aims().forEach(aim -> entry.number(aim.kind() == Aim.Kind.CPU ? "scaleCpu" : "scaleMemory", aim.percent()));
+      if (status.hasLastChange()) {
+        entry.text("scaleChange", ScalingText.change(status.getLastChange()))
+            .time("scaleChanged", status.getLastChange().getAt());
+      }
+    });
   }
 
   /** Formats a port as docker does: {@code 8080->80/tcp}. */

@@ -8,7 +8,7 @@ import {eventList} from './events.js';
 import {logs} from './logs.js';
 import {factList} from './node.js';
 import {rollout} from './rollout.js';
-import {scaling} from './scaling.js';
+import {scaling, scalingByLoad} from './scaling.js';
 import {replicas} from './services.js';
 import {fact, swarm} from './swarm.js';
 import {taskTable, worstFirst} from './tasks.js';
@@ -84,8 +84,10 @@ export function service(id) {
   const happened = eventList();
   const output = logs(id);
   const size = scaling(id);
+  const load = scalingByLoad(id);
   const had = versions(id);
-  const here = make('div', {}, standing, size.element, update.element, trial.element, why.element, about, used.element,
+  const here = make('div', {}, standing, size.element, load.element, update.element, trial.element, why.element,
+    about, used.element,
     make('h2', {}, 'Tasks'), current.element, none, output.element, make('h2', {}, 'Past tasks'), past.element, noPast,
     make('h2', {}, 'Versions'), had.element, make('h2', {}, 'Events'), happened.element);
   let shown = '';
@@ -142,6 +144,7 @@ export function service(id) {
         + (one.mode.startsWith('global') ? ', one on each node' : ''));
       show(size.element, Boolean(fact('page').changes) && one.mode === 'replicated');
       size.update(one);
+      load.update(one, !size.element.hidden);
       update.update(one);
       trial.update(one);
       had.update(one);

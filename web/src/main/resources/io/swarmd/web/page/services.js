@@ -44,7 +44,8 @@ function fill(row, service) {
   row.name.firstChild.style.color = color(facts.colors.get(service.id));
   write(row.name.lastChild, shortName(service));
   const use = usage.services[service.id] ?? {};
-  cells(row, COLUMNS, [row.name, replicas(service), percent(use.cpus), size(use.memory), service.image,
+  const bounds = service.scaleRule ? `, by load ${service.scaleMin}–${service.scaleMax}` : '';
+  cells(row, COLUMNS, [row.name, replicas(service) + bounds, percent(use.cpus), size(use.memory), service.image,
     (service.ports ?? []).join(', '),
     updateText(service)]);
   row.classList.toggle('short', now.isShort);

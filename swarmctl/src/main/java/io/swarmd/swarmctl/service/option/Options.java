@@ -14,6 +14,8 @@ import io.swarmd.api.SpreadOver;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.scaling.Aim;
+import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
@@ -105,9 +107,16 @@ public final class Options {
         label(Flag.text("--canary-errors", "", "counters that judge a new version ('9090/metrics errors_total requests_total')"),
             RolloutPolicy.ERRORS),
         label(Flag.text("--keep-old", "10m", "how long the old tasks stay after a blue-green promotion"), RolloutPolicy.KEEP_OLD),
+        label(Flag.text("--scale-cpu", "", "scale by load: the percent of its CPU that a task should use; empty for no aim"),
+            Aim.Kind.CPU.label()),
+        label(Flag.text("--scale-memory", "", "the same for its memory"), Aim.Kind.MEMORY.label()),
+        label(Flag.text("--scale-min", "1", "the fewest tasks when it is scaled by load"), Scaling.MIN),
+        label(Flag.text("--scale-max", "", "the most tasks when it is scaled by load"), Scaling.MAX),
         new Option(Flag.unsigned("--replicas-max-per-node", "0", "how many tasks one node may have, 0 for any number"),
             ModeOptions::replicasPerNode));
-    static final List<Option> UPDATE = LABELS.update();
+    static final List<Option> UPDATE = Option.all(LABELS.update(), List.of(
+        new Option(Flag.toggle("--no-scale", "stop scaling by load, and keep the present number of tasks"),
+            ModeOptions::noScale)));
 
     private ModeOptions() {}
 
@@ -119,6 +128,12 @@ public final class Options {
             }
             return Pair.lenient(text);
           }).toList()));
+    }
+
+    private static void noScale(OptionValue given, ServiceSpec.Builder spec) {
+      if (given.on()) {
+        spec.setAnnotations(Scaling.without(spec.getAnnotations()));
+      }
     }
 
     private static Option label(Flag flag, String label) {

@@ -1,0 +1,165 @@
+package io.swarmd.model.scaling;
+
+import io.swarmd.api.Annotations;
+import io.swarmd.api.ResourceRequirements;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.text.PastedText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * How a service is scaled by load, as its labels say it (orchestration sheet, 22.1): ours, or those of the helper
+ * docker-swarm-autoscaler.
+ *
+ * @param aims one or two
+ * @param ofHelper whether a helper may be there that does the same
+ */
+public record Scaling(List<Aim> aims, long min, long max, boolean ofHelper) {
+
+  public static final String MIN = "swarmd.scale.min";
+  public static final String MAX = "swarmd.scale.max";
+  /** All our labels. */
+  public static final List<String> LABELS = List.of(Aim.Kind.CPU.label(), Aim.Kind.MEMORY.label(), MIN, MAX);
+
+  private static final String PREFIX = "swarmd.scale";
+  private static final String HELPER = "swarm.autoscaler";
+  private static final String HELPER_MIN = "swarm.autoscaler.minimum";
+  private static final String HELPER_MAX = "swarm.autoscaler.maximum";
+  private static final Aim HELPER_AIM = new Aim(Aim.Kind.CPU, 70);
+  private static final int MOST_TASKS = 1_000_000;
+  /** A task may use many times what it reserves. */
+  private static final int MOST_PERCENT = 10_000;
+
+  private static final class Unreadable extends RuntimeException {
+
+    private static final long serialVersionUID = 1;
+
+    Unreadable(String label, String why) {
+      super("label " + label + ": " + why, null, false, false);
+    }
+  }
+
+  /** Whether labels of the service ask for scaling, readable or not. */
+  public static boolean isSet(Annotations service) {
+    return isOurs(service) || isOfHelper(service);
+  }
+
+  private static boolean isOurs(Annotations service) {
+    return service.containsLabels(MAX) || service.containsLabels(MIN)
+        || service.containsLabels(Aim.Kind.CPU.label()) || service.containsLabels(Aim.Kind.MEMORY.label());
+  }
+
+  /** Whether only the labels of the helper ask for it. */
+  public static boolean isOfHelper(Annotations service) {
+    return Boolean.parseBoolean(service.getLabelsOrDefault(HELPER, "")) && !isOurs(service);
+  }
+
+  /** Whether the service runs the helper, which scales services that have its labels. */
+  public static boolean runsHelper(Service service) {
+    return Schedule.runsImage(service, "/docker-swarm-autoscaler");
+  }
+
+  /** Empty if the service has no such labels, or labels that cannot be followed. */
+  public static Optional<Scaling> of(ServiceSpec spec) {
+    try {
+      return isSet(spec.getAnnotations()) ? Optional.of(parse(spec)) : Optional.empty();
+    } catch (Unreadable unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  /** What is wrong with our labels of a service, in words for its user. */
+  public static Optional<String> fault(ServiceSpec spec) {
+    return spec.getAnnotations().getLabelsMap().keySet().stream()
+        .filter(label -> (label + ".").startsWith(PREFIX + ".") && !LABELS.contains(label)).sorted().findFirst()
+        .map(label -> "label " + label + ": there is no such label, only " + String.join(", ", LABELS))
+        .or(() -> isOurs(spec.getAnnotations()) ? unreadable(spec) : Optional.empty());
+  }
+
+  /** What is wrong with the labels that count, ours or the helper's. The helper's are no reason to refuse a service. */
+  public static Optional<String> unreadable(ServiceSpec spec) {
+    try {
+      if (isSet(spec.getAnnotations())) {
+        parse(spec);
+      }
+      return Optional.empty();
+    } catch (Unreadable unreadable) {
+      return Optional.of(unreadable.getMessage());
+    }
+  }
+
+  private static Scaling parse(ServiceSpec spec) {
+    Annotations service = spec.getAnnotations();
+    boolean helper = isOfHelper(service);
+    String named = helper ? HELPER : LABELS.stream().filter(service::containsLabels).findFirst().orElseThrow();
+    if (!spec.hasReplicated()) {
+      throw new Unreadable(named, "only replicated services can be scaled by load, not global ones or jobs");
+    }
+    if (Schedule.isSet(service)) {
+      throw new Unreadable(named, "a service that runs by a schedule cannot be scaled by load");
+    }
+    List<Aim> aims = helper ? List.of(HELPER_AIM) : aims(spec);
+    if (aims.isEmpty()) {
+      throw new Unreadable(named, "there is no label " + Aim.Kind.CPU.label() + " or " + Aim.Kind.MEMORY.label()
+          + " with the aim in percent, such as 70");
+    }
+    String least = helper ? HELPER_MIN : MIN;
+    String most = helper ? HELPER_MAX : MAX;
+    if (!service.containsLabels(most)) {
+      throw new Unreadable(named, "there is no label " + most + " with the highest number of tasks");
+    }
+    int min = service.containsLabels(least) ? number(service, least, "", MOST_TASKS) : 1;
+    int max = number(service, most, "", MOST_TASKS);
+    if (min > max) {
+      throw new Unreadable(least, min + " is more than " + most + ", which is " + max);
+    }
+    return new Scaling(aims, min, max, helper);
+  }
+
+  private static List<Aim> aims(ServiceSpec spec) {
+    ResourceRequirements resources = spec.getTask().getResources();
+    List<Aim> aims = new ArrayList<>();
+    for (Aim.Kind kind : Aim.Kind.values()) {
+      if (spec.getAnnotations().containsLabels(kind.label())) {
+        int percent = number(spec.getAnnotations(), kind.label(), " *%?", MOST_PERCENT);
+        if (kind.whole(resources) == 0) {
+          throw new Unreadable(kind.label(), "the service has no reservation or limit of memory that this is a share of");
+        }
+        double limit = kind.amount(resources.getLimits());
+        long highest = (long) Math.ceil(100 * limit / kind.whole(resources) / (1 + ScalingRule.TOLERANCE)) - 1;
+        if (limit > 0 && percent > highest) {
+          throw new Unreadable(kind.label(), "the service would never grow, as the limit keeps a task from using a tenth more"
+              + " than " + percent + "%: aim at " + highest + " at most, or raise the limit");
+        }
+        aims.add(new Aim(kind, percent));
+      }
+    }
+    return List.copyOf(aims);
+  }
+
+  /** @param unit a pattern for what may follow the number */
+  private static int number(Annotations service, String label, String unit, int most) {
+    String value = service.getLabelsOrThrow(label);
+    String text = PastedText.trimmed(value);
+    int number = text.matches("[0-9]{1,9}" + unit) ? Integer.parseInt(text.replaceAll("[^0-9]", "")) : 0;
+    if (number < 1 || number > most) {
+      throw new Unreadable(label, "'" + value + "' is not a whole number from 1 to " + most);
+    }
+    return number;
+  }
+
+  /** Returns the annotations of a service without any label that asks for scaling. */
+  public static Annotations without(Annotations service) {
+    Annotations.Builder plain = service.toBuilder().removeLabels(HELPER).removeLabels(HELPER_MIN).removeLabels(HELPER_MAX);
+    LABELS.forEach(plain::removeLabels);
+    return plain.build();
+  }
+
+  /** The nearest count within the bounds. */
+  public long bounded(long count) {
+    return Math.clamp(count, min, max);
+  }
+}

@@ -1,0 +1,23 @@
+package io.swarmd.model.scaling;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/** What the tasks of services that are scaled by load use. Thread-safe; it does not block. */
+@FunctionalInterface
+public interface TaskUse {
+
+  /**
+   * A figure that was not measured is NaN.
+   *
+   * @param cpus 1 is one processor
+   */
+  record Use(double cpus, double memoryBytes) {}
+
+  /**
+   * The mean of the last 30 s or so; empty if the task has no recent figures.
+   *
+   * @param within older figures are left out
+   */
+  Optional<Use> of(String taskId, Duration within);
+}

@@ -1,0 +1,2 @@
+/** How many tasks a service needs for its load. */
+package io.swarmd.model.scaling;

@@ -1,0 +1,210 @@
+package io.swarmd.orchestrator.scaling;
+
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.CountChange;
+import io.swarmd.api.v1.ScalingStatus;
+import io.swarmd.api.v1.ScalingStatus.Reason;
+import io.swarmd.model.rollout.TaskRole;
+import io.swarmd.model.scaling.Aim;
+import io.swarmd.model.scaling.AskedCount;
+import io.swarmd.model.scaling.Load;
+import io.swarmd.model.scaling.Scaling;
+import io.swarmd.model.scaling.ScalingRule;
+import io.swarmd.model.scaling.ScalingRule.Decision;
+import io.swarmd.model.scaling.ScalingRule.Memory;
+import io.swarmd.model.scaling.TaskUse;
+import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.model.update.SpecChange;
+import io.swarmd.store.Change;
+import io.swarmd.store.Index;
+import io.swarmd.store.Interest;
+import io.swarmd.store.Outcome;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.Unit;
+import io.swarmd.store.control.Reconciler;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Sets the count of services that are scaled by load (orchestration sheet, 22.4). That is no update: nothing else of the service
+ * changes, and the orchestrator makes and removes the tasks. The keys are ids of services.
+ */
+public final class Scaler extends Reconciler<String> {
+
+  /** A rate takes two reports after the warm-up, and one may get lost. */
+  private static final Duration SILENT_AFTER = ScalingRule.WARM_UP.plusSeconds(30);
+  /** Each write makes a client's update fail if it has read the service before. So another reason alone has to last. */
+  private static final int LOOKS_FOR_REASON = 3;
+
+  private final TaskUse use;
+  private final Map<String, Watched> watched = new HashMap<>();
+  /** The services that run the helper docker-swarm-autoscaler, and those that have its labels. */
+  private final Set<String> helpers = new HashSet<>();
+  private final Set<String> helped = new TreeSet<>();
+
+  /** What this leader knows of a service that is awake. */
+  private static final class Watched {
+    Instant due = Instant.MIN;
+    Memory memory = Memory.NONE;
+    /** Becomes the memory once the write in flight is committed. */
+    Optional<Memory> written = Optional.empty();
+    int looksWithOtherReason;
+    /** By task. Stored times may lie ahead once a clock was set back, so none is later than the first look. */
+    Map<String, Instant> runningSince = Map.of();
+  }
+
+  public Scaler(TaskUse use) {
+    this.use = use;
+  }
+
+  @Override
+  public String name() {
+    return "scaling";
+  }
+
+  @Override
+  public Interest interest() {
+    return Interest.in(Table.SERVICE).lookingUp(Table.TASK);
+  }
+
+  @Override
+  protected void restart(StoreView view, Instant now) {
+    watched.clear();
+    helpers.clear();
+    helped.clear();
+    super.restart(view, now);
+  }
+
+  @Override
+  protected void changed(Change<?> change, StoreView after, Instant now) {
+    Service service = (Service) change.object();
+    boolean exists = !(change instanceof Change.Deleted<?>);
+    boolean helperRan = !helpers.isEmpty();
+    note(helpers, service.getId(), exists && Scaling.runsHelper(service));
+    note(helped, service.getId(), exists && Scaling.isOfHelper(service.getSpec().getAnnotations()));
+    if (helperRan == helpers.isEmpty()) {
+      helped.forEach(this::look);
+    }
+    if (watched.containsKey(service.getId()) || Scaling.isSet(service.getSpec().getAnnotations())) {
+      look(service.getId());
+    }
+  }
+
+  private static void note(Set<String> ids, String id, boolean belongs) {
+    if (belongs) {
+      ids.add(id);
+    } else {
+      ids.remove(id);
+    }
+  }
+
+  @Override
+  protected void reconcile(String serviceId, StoreView view, Instant now) {
+    Optional<Service> stored = view.get(Table.SERVICE, serviceId);
+    Optional<Scaling> scaling = stored.flatMap(service -> Scaling.of(service.getSpec()));
+    if (scaling.isEmpty()) {
+      watched.remove(serviceId);
+      return;
+    }
+    Service service = stored.orElseThrow();
+    boolean left = scaling.get().ofHelper() && !helpers.isEmpty();
+    if (left != (service.getScaling().getReason() == Reason.LEFT_TO_HELPER)) {
+      watched.remove(serviceId);
+      store(service.toBuilder()
+          .setScaling(service.getScaling().toBuilder().setReason(left ? Reason.LEFT_TO_HELPER : Reason.NO_FIGURES)));
+    } else if (left || count(service) == 0 || PresentService.isStopped(service.getSpec())) {
+      watched.remove(serviceId);
+    } else {
+      Watched known = watched.computeIfAbsent(serviceId, id -> new Watched());
+      if (!now.isBefore(known.due)) {
+        known.due = now.plus(ScalingRule.PERIOD);
+        follow(service, known, ScalingRule.decide(scaling.get(), count(service), loads(service, scaling.get(), known, view, now),
+            SpecChange.isUpdating(service) || service.getRollout().hasTrial(), known.memory, now), now);
+      }
+      lookAt(serviceId, known.due);
+    }
+  }
+
+  private static long count(Service service) {
+    return service.getSpec().getReplicated().getReplicas();
+  }
+
+  private void follow(Service service, Watched known, Decision decision, Instant now) {
+    ScalingStatus.Builder status = service.getScaling().toBuilder().setReason(decision.reason());
+    known.looksWithOtherReason = decision.reason() == service.getScaling().getReason() ? 0 : known.looksWithOtherReason + 1;
+    if (decision.count() != count(service)) {
+      known.written = Optional.of(decision.memory());
+      known.looksWithOtherReason = 0;
+      status.setLastChange(CountChange.newBuilder().setFrom(count(service)).setTo(decision.count())
+          .setAt(WireTime.timestamp(now)).setCause(decision.cause()).setPercent((int) Math.round(decision.percent())));
+      store(service.toBuilder().setSpec(AskedCount.withCount(service.getSpec(), decision.count())).setScaling(status));
+      return;
+    }
+    known.memory = decision.memory();
+    if (known.looksWithOtherReason >= LOOKS_FOR_REASON) {
+      known.looksWithOtherReason = 0;
+      store(service.toBuilder().setScaling(status));
+    }
+  }
+
+  private void store(Service.Builder service) {
+    write(service.getId(), Unit.of(service.getId(), new Unit.Update<>(Table.SERVICE, service.build())));
+  }
+
+  @Override
+  protected void settled(String serviceId, Outcome outcome, Instant now) {
+    Watched known = watched.get(serviceId);
+    if (known != null && known.written.isPresent()) {
+      if (outcome instanceof Outcome.Committed) {
+        known.memory = known.written.get();
+      } else {
+        known.due = now;
+      }
+      known.written = Optional.empty();
+    }
+  }
+
+  private List<Load> loads(Service service, Scaling scaling, Watched known, StoreView view, Instant now) {
+    // The second set of a blue-green update gets no traffic. The order is fixed, as that of a sum changes its last digits.
+    List<Task> running = view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
+        .filter(task -> task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task)
+            && TaskRole.of(service, task).getsTraffic())
+        .sorted(Comparator.comparing(Task::getId)).toList();
+    Map<String, Instant> since = HashMap.newHashMap(running.size());
+    for (Task task : running) {
+      Instant reported = WireTime.instant(task.getStatus().getAppliedAt());
+      since.put(task.getId(), known.runningSince.getOrDefault(task.getId(), reported.isAfter(now) ? now : reported));
+    }
+    known.runningSince = since;
+    return scaling.aims().stream().map(aim -> load(service, aim, running, since, now)).toList();
+  }
+
+  private Load load(Service service, Aim aim, List<Task> running, Map<String, Instant> since, Instant now) {
+    Load load = new Load(aim, 0, 0, 0);
+    for (Task task : running) {
+      Duration age = Duration.between(since.get(task.getId()), now);
+      Optional<TaskUse.Use> used = use.of(task.getId(), age.minus(ScalingRule.WARM_UP));
+      if (used.isPresent()) {
+        // During an update a task may have other resources than the service asks for, or none.
+        double own = aim.kind().whole(task.getSpec().getResources());
+        load = load.with(used.get(), own > 0 ? own : aim.kind().whole(service.getSpec().getTask().getResources()));
+      } else if (age.compareTo(SILENT_AFTER) > 0) {
+        load = load.withSilent();
+      }
+    }
+    return load;
+  }
+}

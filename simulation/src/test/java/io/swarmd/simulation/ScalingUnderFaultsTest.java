@@ -1,0 +1,142 @@
+package io.swarmd.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.api.v1.TaskCounters;
+import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.simulation.cluster.CheckedCluster;
+import io.swarmd.simulation.cluster.SimulatedManager;
+import io.swarmd.simulation.machine.TaskBehavior;
+import io.swarmd.simulation.network.Conditions;
+import io.swarmd.store.Table;
+import io.swarmd.store.simulated.LogFaults;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The tasks that run share a load, real agents report it, and all loops of the leader run. */
+class ScalingUnderFaultsTest {
+
+  private static final long MIN = 2;
+  private static final long MAX = 12;
+
+  private final Map<String, Long> cpuNanos = new HashMap<>();
+  private SimulatedEnvironment environment;
+  private CheckedCluster cluster;
+  /** In processors. */
+  private double load;
+
+  private void start(long seed) {
+    environment = new SimulatedEnvironment(seed);
+    cluster = new CheckedCluster(environment, 3, LogFaults.NONE);
+    cluster.network().conditions(Conditions.GOOD);
+    cluster.workers().forEach(worker -> {
+      worker.machine().behavior(TaskBehavior.CALM);
+      worker.machine().measure(task ->
+          Optional.of(TaskCounters.newBuilder().setCpuNanos(cpuNanos.getOrDefault(task.getId(), 0L)).build()));
+    });
+    cluster.start();
+    environment.runFor(Duration.ofSeconds(5));
+    ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+    spec.getAnnotationsBuilder().setName("web").putLabels("swarmd.scale.cpu", "70")
+        .putLabels("swarmd.scale.min", Long.toString(MIN)).putLabels("swarmd.scale.max", Long.toString(MAX));
+    spec.getReplicatedBuilder().setReplicas(1);
+    spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/web:1");
+    leader().control().orElseThrow()
+        .createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), new Answers().then(done -> { }));
+    pass(60);
+  }
+
+  private SimulatedManager leader() {
+    return cluster.leader().orElseThrow();
+  }
+
+  private Service web() {
+    return leader().store().orElseThrow().view().all(Table.SERVICE).iterator().next();
+  }
+
+  private long count() {
+    return web().getSpec().getReplicated().getReplicas();
+  }
+
+  private void pass(int seconds) {
+    for (int second = 0; second < seconds; second++) {
+      List<String> running = cluster.workers().stream().flatMap(worker -> worker.machine().running().stream()).toList();
+      running.forEach(task -> cpuNanos.merge(task, (long) (1e9 * Math.min(1, load / running.size())), Long::sum));
+      environment.runFor(Duration.ofSeconds(1));
+      cluster.managers().stream().flatMap(manager -> manager.store().stream())
+          .flatMap(store -> store.view().all(Table.SERVICE).stream())
+          .forEach(service -> assertThat(service.getSpec().getReplicated().getReplicas()).isBetween(MIN, MAX));
+    }
+    cluster.violations().throwIfAny();
+  }
+
+  private void update(UpdateServiceRequest.Builder request) {
+    Answers answers = new Answers();
+    leader().control().orElseThrow().updateService(
+        request.setServiceId(web().getId()).setServiceVersion(web().getMeta().getVersion()).build(), answers.then(done -> { }));
+    pass(1);
+    assertThat(answers.good()).isOne();
+  }
+
+  /** {@code -Dsimulation.seeds=200} takes more. */
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Long.getLong("simulation.seeds", 2));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void itStaysWithinItsBoundsAndSettles(long seed) {
+    start(seed);
+    Random random = new Random(seed);
+    Chaos chaos = new Chaos(cluster, random);
+    for (int faults = 0; faults < 30; faults++) {
+      load = faults % 10 == 0 ? 12 * random.nextDouble() : load;
+      chaos.act();
+      pass(random.nextInt(60));
+    }
+    chaos.stop();
+    load = 4;
+    pass(780);
+    long version = web().getMeta().getVersion().getIndex();
+    pass(330);
+
+    assertThat(count()).isEqualTo(6);
+    assertThat(web().getMeta().getVersion().getIndex()).as("it is not written any more").isEqualTo(version);
+    assertThat(cluster.missing()).isEmpty();
+  }
+
+  @Test
+  void anUpdateGoesOnWhileItGrowsAndARollbackKeepsTheCount() {
+    start(1);
+    load = 3;
+    pass(300);
+    long before = count();
+    ServiceSpec.Builder next = web().getSpec().toBuilder();
+    next.getTaskBuilder().getContainerBuilder().setImage("registry.example/web:2");
+    next.getUpdateBuilder().setParallelism(1).getDelayBuilder().setSeconds(90);
+    update(UpdateServiceRequest.newBuilder().setSpec(next));
+    load = 20;
+    pass(120);
+    assertThat(count()).isGreaterThan(before);
+    assertThat(web().getUpdateStatus().getState()).isEqualTo(UpdateState.UPDATING);
+    pass(480);
+    assertThat(web().getUpdateStatus().getState()).isEqualTo(UpdateState.COMPLETED);
+
+    update(UpdateServiceRequest.newBuilder().setSpec(web().getSpec()).setRollback(UpdateServiceRequest.Rollback.PREVIOUS));
+    assertThat(web().getSpec().getTask().getContainer().getImage()).endsWith("web:1");
+    assertThat(count()).isEqualTo(MAX);
+  }
+}

@@ -1,0 +1,192 @@
+package io.swarmd.simulation.scaling;
+
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.ReportUsageRequest;
+import io.swarmd.dispatcher.usage.UsageTracker;
+import io.swarmd.loop.Metrics;
+import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.orchestrator.scaling.Scaler;
+import io.swarmd.store.Table;
+import io.swarmd.store.control.ControlLoopRunner;
+import io.swarmd.store.simulated.StoreFixture;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.function.IntToDoubleFunction;
+
+/**
+ * A service with an aim of 70% under a load. The store, the usage tracker and the loop are real. Tasks are made up: each runs
+ * 20 s after it is asked for, and can use one processor. They share the load evenly; it and each share have a noise of 10%.
+ */
+final class LoadedService {
+
+  static final int NODES = 6;
+
+  private static final String ID = "web";
+  private static final int STEP = 5;
+  private static final int REPORT = 10;
+  private static final int START = 20;
+  private static final int BURN = 30;
+  private static final double NOISE = 0.1;
+
+  final StoreFixture store;
+  /** Whether new tasks use a whole processor for 30 s. */
+  boolean burns;
+  /** Whether work that finds no processor waits. Otherwise it is lost. */
+  boolean queues;
+  /** So many of the nodes report nothing. */
+  int silentNodes;
+
+  private final SimulatedEnvironment environment;
+  private final Random random;
+  private final List<MadeTask> tasks = new ArrayList<>();
+  /** One for each step. */
+  private final List<Long> counts = new ArrayList<>();
+  private UsageTracker tracker;
+  private ControlLoopRunner runner;
+  private int second;
+  private int made;
+  private double waitingCpuSeconds;
+
+  private static final class MadeTask {
+    String id;
+    int node;
+    int runsFrom;
+    double cpuSeconds;
+  }
+
+  LoadedService(long seed, long count, Consumer<ServiceSpec.Builder> more) {
+    environment = new SimulatedEnvironment(seed);
+    random = new Random(seed);
+    store = StoreFixture.leading(environment);
+    Service.Builder service = Service.newBuilder().setId(ID);
+    service.getSpecBuilder().getAnnotationsBuilder().setName(ID).putLabels("swarmd.scale.cpu", "70")
+        .putLabels("swarmd.scale.max", "100");
+    service.getSpecBuilder().getReplicatedBuilder().setReplicas(count);
+    more.accept(service.getSpecBuilder());
+    store.commit(service.build());
+    lead();
+    environment.runFor(Duration.ofMillis(random.nextInt(15_000)));
+  }
+
+  /** Begins as a new leader does, without figures and memory. */
+  void lead() {
+    if (runner != null) {
+      runner.close();
+    }
+    tracker = new UsageTracker(environment, store.store());
+    runner = ControlLoopRunner.start(
+        environment, store.store(), new Scaler(tracker), environment.newLoop("scaling"), store.term(), Metrics.NONE);
+    environment.runDue();
+  }
+
+  Service service() {
+    return store.get(Table.SERVICE, ID);
+  }
+
+  void change(Consumer<Service.Builder> change) {
+    Service.Builder service = service().toBuilder();
+    change.accept(service);
+    store.commit(service.build());
+  }
+
+  long count() {
+    return service().getSpec().getReplicated().getReplicas();
+  }
+
+  /** Returns the count after so many seconds with a load of so many processors. */
+  long run(int seconds, double load) {
+    return run(seconds, any -> load);
+  }
+
+  /** @param load processors by the second since the beginning */
+  long run(int seconds, IntToDoubleFunction load) {
+    for (int step = 0; step < seconds / STEP; step++) {
+      keepTasks();
+      work(load.applyAsDouble(second));
+      environment.runFor(Duration.ofSeconds(STEP));
+      second += STEP;
+      report();
+      counts.add(count());
+    }
+    return count();
+  }
+
+  private void keepTasks() {
+    while (tasks.size() > count()) {
+      MadeTask last = tasks.removeLast();
+      if (last.runsFrom < second) {
+        store.delete(Table.TASK, last.id);
+      }
+    }
+    while (tasks.size() < count()) {
+      MadeTask task = new MadeTask();
+      task.id = "t" + ++made;
+      task.node = tasks.size() % NODES;
+      task.runsFrom = second + START;
+      tasks.add(task);
+    }
+    tasks.stream().filter(task -> task.runsFrom == second).forEach(task -> {
+      Task.Builder stored = Task.newBuilder().setId(task.id).setServiceId(ID).setNodeId("n" + task.node)
+          .setDesiredState(TaskState.RUNNING).setSpec(service().getSpec().getTask());
+      stored.getStatusBuilder().setState(TaskState.RUNNING).setAppliedAt(WireTime.timestamp(environment.now()));
+      store.commit(stored.build());
+    });
+  }
+
+  private void work(double load) {
+    List<MadeTask> running = tasks.stream().filter(task -> task.runsFrom <= second).toList();
+    double left = waitingCpuSeconds + noisy(load * STEP);
+    double share = left / Math.max(1, running.size());
+    for (MadeTask task : running) {
+      double served = Math.min(STEP, noisy(share));
+      left -= served;
+      task.cpuSeconds += burns && second < task.runsFrom + BURN ? STEP : served;
+    }
+    waitingCpuSeconds = queues ? Math.max(0, left) : 0;
+  }
+
+  private double noisy(double amount) {
+    return Math.max(0, amount * (1 + NOISE * random.nextGaussian()));
+  }
+
+  private void report() {
+    for (int node = silentNodes; node < NODES; node++) {
+      if ((second + node * STEP) % REPORT == 0) {
+        ReportUsageRequest.Builder report = ReportUsageRequest.newBuilder().setClockNanos(environment.monotonicNanos());
+        for (int at = node; at < tasks.size(); at += NODES) {
+          report.addTasksBuilder().setTaskId(tasks.get(at).id).setCpuNanos((long) (tasks.get(at).cpuSeconds * 1e9));
+        }
+        tracker.report("n" + node, report.build());
+      }
+    }
+    environment.runDue();
+  }
+
+  long most() {
+    return counts.stream().mapToLong(Long::longValue).max().orElseThrow();
+  }
+
+  /** The second at which the count first was so high. */
+  int reached(double count) {
+    return STEP * (1 + (int) counts.stream().takeWhile(one -> one < count).count());
+  }
+
+  /** How often growing followed shrinking, or the other way round. */
+  int turns() {
+    int turns = 0;
+    int direction = 0;
+    for (int at = 1; at < counts.size(); at++) {
+      int now = Long.compare(counts.get(at), counts.get(at - 1));
+      turns += now * direction < 0 ? 1 : 0;
+      direction = now == 0 ? direction : now;
+    }
+    return turns;
+  }
+}
