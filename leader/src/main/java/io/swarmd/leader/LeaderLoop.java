@@ -24,6 +24,7 @@ import io.swarmd.orchestrator.schedule.ExecJobs;
 import io.swarmd.orchestrator.schedule.Schedules;
 import io.swarmd.orchestrator.schedule.TaskCommands;
 import io.swarmd.orchestrator.startorder.StartGate;
+import io.swarmd.orchestrator.sticky.SlotHomes;
 import io.swarmd.scheduler.Scheduler;
 import io.swarmd.store.ControlLoop;
 import io.swarmd.store.Store;
@@ -84,6 +85,7 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
         new LeaderLoop("scaling", shared, () -> new Scaler(settings.use())),
         new LeaderLoop("start-gate", shared, StartGate::new),
         new LeaderLoop("changed-data", shared, ChangedData::new),
+        new LeaderLoop("slot-homes", shared, SlotHomes::new),
         new LeaderLoop("enforcer", shared, ConstraintEnforcer::new),
         new LeaderLoop("volumes", shared, () -> new VolumeLoop(settings.drivers())),
         new LeaderLoop("volume-enforcer", shared, VolumeEnforcer::new),

@@ -11,6 +11,7 @@ import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.rebalance.Rebalancer;
 import io.swarmd.orchestrator.slot.Slots;
+import io.swarmd.orchestrator.sticky.StickyPlan;
 import io.swarmd.orchestrator.update.UpdateSupervisor;
 import io.swarmd.orchestrator.work.Reason;
 import io.swarmd.orchestrator.work.Worklist;
@@ -71,6 +72,9 @@ final class ChangeRouter {
     boolean prepared = isNew && TaskStates.desired(task) == TaskState.READY_VALUE;
     if (TaskStates.wanted(task) && (TaskStates.terminal(task) || prepared || Slots.lostItsNode(task, view))) {
       work().want(Slots.of(task, view), Reason.CHECK);
+    }
+    if (StickyPlan.empties(task, change, view)) {
+      work().wantService(task.getServiceId());
     }
     boolean ended = TaskStates.terminal(task) || !TaskStates.wanted(task);
     if (task.hasJobIteration() && ended && Slots.mode(task, view) != ServiceMode.GLOBAL_JOB) {

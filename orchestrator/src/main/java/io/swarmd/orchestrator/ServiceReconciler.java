@@ -7,6 +7,7 @@ import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.schedule.PresentService;
 import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTemplate;
@@ -15,6 +16,7 @@ import io.swarmd.orchestrator.rebalance.Rebalancer;
 import io.swarmd.orchestrator.replicated.ReplicaSlot;
 import io.swarmd.orchestrator.replicated.ReplicatedPlan;
 import io.swarmd.orchestrator.slot.Slots;
+import io.swarmd.orchestrator.sticky.StickyPlan;
 import io.swarmd.orchestrator.update.UpdateSupervisor;
 import io.swarmd.orchestrator.work.Landing;
 import io.swarmd.orchestrator.work.Reason;
@@ -123,8 +125,7 @@ final class ServiceReconciler {
 
   private void replicated(Service service, Collection<Task> tasks, StoreView view, Instant now) {
     String id = service.getId();
-    ReplicatedPlan plan = ReplicatedPlan.of(service.getSpec().getReplicated().getReplicas(), tasks,
-        slot -> slots.updatable(service, slot));
+    ReplicatedPlan plan = plan(service, tasks, view);
     fill(service, plan.create().stream().map(number -> Slot.numbered(id, number)).toList(), view, now);
     remove(id, plan.remove().keySet().stream().map(number -> Slot.numbered(id, number)).toList());
     LinkedHashMap<Slot, List<Task>> kept = new LinkedHashMap<>();
@@ -134,6 +135,13 @@ final class ServiceReconciler {
       }
     }
     updates.show(service, kept, drift(service, view), now);
+  }
+
+  private ReplicatedPlan plan(Service service, Collection<Task> tasks, StoreView view) {
+    long replicas = service.getSpec().getReplicated().getReplicas();
+    return Sticky.isOn(service.getSpec())
+        ? StickyPlan.of(replicas, tasks, slot -> slots.updatable(service, slot), StickyPlan.homes(service.getId(), view))
+        : ReplicatedPlan.of(replicas, tasks, slot -> slots.updatable(service, slot));
   }
 
   private void global(Service service, Collection<Task> tasks, StoreView view, Instant now) {

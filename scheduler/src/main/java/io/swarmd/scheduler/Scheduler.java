@@ -19,12 +19,15 @@ import io.swarmd.scheduler.host.Hosts;
 import io.swarmd.scheduler.host.RecentFailures;
 import io.swarmd.scheduler.placement.Group;
 import io.swarmd.scheduler.placement.WaitingTasks;
+import io.swarmd.scheduler.sticky.Destination;
+import io.swarmd.scheduler.sticky.StickyTasks;
 import io.swarmd.scheduler.volume.VolumeChoice;
 import io.swarmd.scheduler.volume.VolumePlacement;
 import io.swarmd.scheduler.volume.Volumes;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.ControlLoop;
+import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
 import io.swarmd.store.Outcome;
 import io.swarmd.store.StoreView;
@@ -60,6 +63,7 @@ public final class Scheduler implements ControlLoop {
   private Volumes volumes;
   private WaitingTasks waiting;
   private PreassignedTasks preassigned;
+  private StickyTasks sticky;
   /** The tasks that are being written, with the version that was decided on. */
   private final Map<String, Long> inFlight = new HashMap<>();
   /** Tasks whose write failed although they have not changed. */
@@ -78,7 +82,8 @@ public final class Scheduler implements ControlLoop {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.NODE, Table.SERVICE, Table.TASK, Table.VOLUME).lookingUp(Table.NETWORK);
+    return Interest.in(Table.NODE, Table.SERVICE, Table.TASK, Table.VOLUME, Table.RESOURCE)
+        .lookingUp(Table.NETWORK, Table.EXTENSION);
   }
 
   @Override
@@ -86,6 +91,7 @@ public final class Scheduler implements ControlLoop {
     reset();
     snapshot.all(Table.NODE).forEach(hosts::describe);
     snapshot.all(Table.VOLUME).forEach(volumes::describe);
+    sticky.start(snapshot);
     snapshot.all(Table.TASK).forEach(task -> observe(task, now));
     return decide(snapshot, now);
   }
@@ -122,6 +128,7 @@ public final class Scheduler implements ControlLoop {
     volumes = new Volumes(hosts);
     waiting = new WaitingTasks(hosts, volumes);
     preassigned = new PreassignedTasks(hosts, volumes);
+    sticky = new StickyTasks(hosts, volumes);
     inFlight.clear();
     toRetry.clear();
     retryAt = Optional.empty();
@@ -129,6 +136,7 @@ public final class Scheduler implements ControlLoop {
   }
 
   private void take(Change<?> change, Instant now) {
+    sticky.take(change);
     switch (change.object()) {
       case Node node when change instanceof Change.Deleted<?> -> hosts.remove(node.getId());
       case Node node -> hosts.describe(node);
@@ -152,7 +160,9 @@ public final class Scheduler implements ControlLoop {
       }
       case WAITING -> {
         forget(id);
-        waiting.add(task);
+        if (!sticky.add(task)) {
+          waiting.add(task);
+        }
       }
       case PRESET -> {
         forget(id);
@@ -165,6 +175,7 @@ public final class Scheduler implements ControlLoop {
       case PLACED -> {
         waiting.remove(id);
         preassigned.remove(id);
+        sticky.remove(id);
         charge(task);
       }
     }
@@ -189,6 +200,7 @@ public final class Scheduler implements ControlLoop {
   private void forget(String taskId) {
     waiting.remove(taskId);
     preassigned.remove(taskId);
+    sticky.remove(taskId);
     toRetry.remove(taskId);
     hosts.release(taskId);
     volumes.release(taskId);
@@ -233,6 +245,8 @@ public final class Scheduler implements ControlLoop {
     for (Task task : preassigned.toDecide()) {
       hosts.find(task.getNodeId()).filter(Host::present).ifPresent(host -> decidePreassigned(task, host, view, now));
     }
+    sticky.takeChangedServices().forEach(serviceId -> regroup(serviceId, view, now));
+    sticky.decide(view).forEach(decided -> decideSticky(decided, view, now));
     for (Group group : waiting.toDecide()) {
       decideGroup(group, view, now);
     }
@@ -241,11 +255,41 @@ public final class Scheduler implements ControlLoop {
     return decided;
   }
 
+  /** The service became sticky or ceased to be, so other rules hold for its waiting tasks. */
+  private void regroup(String serviceId, StoreView view, Instant now) {
+    List<Task> tasks = view.find(Index.TASK_BY_SERVICE, serviceId).stream()
+        .filter(task -> Standing.of(task) == Standing.WAITING && !inFlight.containsKey(task.getId())).toList();
+    tasks.forEach(task -> forget(task.getId()));
+    waiting.forgetGroups(serviceId);
+    tasks.forEach(task -> observe(task, now));
+  }
+
+  private void decideSticky(StickyTasks.Decided decided, StoreView view, Instant now) {
+    Task task = decided.task();
+    waiting.remove(task.getId());
+    switch (decided.destination()) {
+      case Destination.Anywhere anywhere -> waiting.add(task);
+      case Destination.Away away -> waiting.add(task);
+      case Destination.Absent absent -> setError(task, absent.error(), now);
+      // Every update passes through this, and clients would show it as a failure.
+      case Destination.Occupied occupied -> setError(task, "", now);
+      case Destination.Home home -> hosts.find(home.nodeId()).filter(Host::present).ifPresent(host ->
+          home.refusal(task, host, volumes).ifPresentOrElse(error -> setError(task, error, now),
+              () -> place(task, Decision.assign(task, host, volumes, now), true, view)));
+    }
+  }
+
+  private void setError(Task task, String error, Instant now) {
+    if (!task.getStatus().getErr().equals(error)) {
+      propose(Unit.of(task.getId(), new Unit.Update<>(Table.TASK, Decision.explain(task, error, now))), task);
+    }
+  }
+
   private void decidePreassigned(Task task, Host host, StoreView view, Instant now) {
     Optional<String> refusal = preassigned.refusal(task, host);
     if (refusal.isEmpty()) {
       preassigned.remove(task.getId());
-      place(task, Decision.confirm(task, host, volumes, now), true);
+      place(task, Decision.confirm(task, host, volumes, now), true, view);
       return;
     }
     String advice = StartFirst.advice(task, view);
@@ -260,7 +304,7 @@ public final class Scheduler implements ControlLoop {
     group.catchUp(now);
     for (Optional<Group.Match> next = group.next(); next.isPresent(); next = group.next()) {
       Group.Match match = next.get();
-      place(match.task(), Decision.assign(match.task(), match.host(), volumes, now), false);
+      place(match.task(), Decision.assign(match.task(), match.host(), volumes, now), false, view);
       waiting.decided(match.task());
       group.placed(match);
     }
@@ -270,11 +314,12 @@ public final class Scheduler implements ControlLoop {
     waiting.retireIfEmpty(group);
   }
 
-  private void place(Task before, Task after, boolean isPreassigned) {
+  private void place(Task before, Task after, boolean isPreassigned, StoreView view) {
     Node seen = hosts.find(after.getNodeId()).orElseThrow().node();
     hosts.charge(after.getNodeId(), Charge.of(after, isPreassigned));
     volumes.observe(after);
-    propose(Decision.placement(after, seen), before);
+    propose(sticky.decisionOf(before.getId()).map(slot -> slot.guard(Decision.placement(slot.placed(after), seen), seen, view))
+        .orElseGet(() -> Decision.placement(after, seen)), before);
   }
 
   /**
@@ -298,6 +343,7 @@ public final class Scheduler implements ControlLoop {
   }
 
   private void propose(Unit unit, Task decidedOn) {
+    sticky.remove(decidedOn.getId());
     inFlight.put(unit.key(), Table.TASK.version(decidedOn));
     units.add(unit);
   }

@@ -45,10 +45,12 @@ public final class Simulation {
    * @param acknowledged number of acknowledged writes of users
    * @param certificates number of issued certificates
    * @param roots number of completed root rotations
+   * @param returns number of sticky tasks that found their data on the same node
+   * @param moves the same, on another node
    */
   public record Result(
       Duration span, Duration untilRest, long version, StateDigest digest, int starts, int acknowledged,
-      int certificates, int roots) {}
+      int certificates, int roots, int returns, int moves) {}
 
   private final SimulatedEnvironment environment;
   private final Random random;
@@ -99,7 +101,7 @@ public final class Simulation {
     removeAll();
     return new Result(sinceStart(), rest, store.view().version(), store.replicated().digest(),
         cluster.ledger().starts(), workload.acknowledged(), cluster.commits().cluster().certificates(),
-        cluster.commits().cluster().roots());
+        cluster.commits().cluster().roots(), cluster.commits().sticky().returns(), cluster.commits().sticky().moves());
   }
 
   /** Advances the time. Sometimes only a few events are processed, so that the next fault interrupts an operation. */

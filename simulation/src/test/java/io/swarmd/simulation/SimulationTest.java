@@ -69,6 +69,9 @@ class SimulationTest {
     return "simulation: %d seeds passed, %d failed; %.1f simulated hours in %d s, %.0f hours per minute; %d tasks "
         .formatted(results.size(), failed, simulated.toMillis() / 3.6e6, took.toSeconds(), hoursPerMinute, starts)
         + "started, %d transactions, %d writes acknowledged, %d certificates issued, %d roots rotated, at rest after at most %d s"
-            .formatted(versions, acknowledged, certificates, roots, rest.toSeconds());
+            .formatted(versions, acknowledged, certificates, roots, rest.toSeconds())
+        + "; sticky slots found their data %d times on their node and %d times on another".formatted(
+            results.stream().mapToInt(Simulation.Result::returns).sum(),
+            results.stream().mapToInt(Simulation.Result::moves).sum());
   }
 }

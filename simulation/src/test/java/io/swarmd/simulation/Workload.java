@@ -18,6 +18,7 @@ import io.swarmd.api.UpdateServiceRequest.Rollback;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.controlapi.ControlService;
 import io.swarmd.model.history.ServiceHistory;
+import io.swarmd.model.update.SpecChange;
 import io.swarmd.simulation.check.WriteRequests;
 import io.swarmd.simulation.cluster.CheckedCluster;
 import io.swarmd.simulation.cluster.SimulatedManager;
@@ -50,6 +51,7 @@ final class Workload {
   private final Answers answers = new Answers();
   private final VolumeWorkload volumes;
   private final ConfigWorkload configs;
+  private final StickyWorkload sticky;
   private int named;
 
   Workload(CheckedCluster cluster, Random random) {
@@ -58,6 +60,7 @@ final class Workload {
     this.specs = new ServiceSpecs(random);
     this.volumes = new VolumeWorkload(random, answers);
     this.configs = new ConfigWorkload(random, answers);
+    this.sticky = new StickyWorkload(random, answers);
     this.services = new WriteRequests<>("service", cluster.violations());
     this.nodes = new WriteRequests<>("node", cluster.violations());
     cluster.commits().onChangeByManagers(this::changedByManagers);
@@ -88,6 +91,8 @@ final class Workload {
   private void unusual(SimulatedManager leader) {
     if (random.nextInt(3) == 0) {
       cluster.rotateRoot(leader);
+    } else if (random.nextBoolean()) {
+      sticky.forgetSome(leader.store().orElseThrow().view(), leader.control().orElseThrow());
     } else {
       cluster.joinAndStayAway(leader);
     }
@@ -111,14 +116,14 @@ final class Workload {
       return;
     }
     String name = "service-" + named++;
-    ServiceSpec spec = configs.use(specs.create(name, networkIds(view)), view);
+    ServiceSpec spec = configs.use(sticky.use(specs.create(name, networkIds(view)), 2), view);
     WriteRequests<ServiceSpec>.Ask ask = services.ask(name, 0, Optional.of(spec));
     control.createService(CreateServiceRequest.newBuilder().setSpec(spec).build(),
         answers.then(response -> ask.acknowledged(Table.SERVICE.version(response.getService()))));
   }
 
   private void update(Service service, StoreView view, ControlService control) {
-    ServiceSpec changed = specs.change(service.getSpec(), networkIds(view));
+    ServiceSpec changed = sticky.use(specs.change(service.getSpec(), networkIds(view)), 12);
     ServiceSpec spec = random.nextInt(3) == 0 ? configs.use(changed, view) : changed;
     update(service, spec, UpdateServiceRequest.newBuilder().setSpec(spec), control);
   }
@@ -132,7 +137,7 @@ final class Workload {
       update(service, ServiceHistory.back(service.getSpec(), version.getSpec()),
           UpdateServiceRequest.newBuilder().setSpec(service.getSpec()).setRollbackTo(version.getNumber()), control);
     } else if (service.hasPreviousSpec()) {
-      update(service, service.getPreviousSpec(),
+      update(service, SpecChange.back(service),
           UpdateServiceRequest.newBuilder().setSpec(service.getSpec()).setRollback(Rollback.PREVIOUS), control);
     }
   }
@@ -230,6 +235,7 @@ final class Workload {
     StoreView view = leader.store().orElseThrow().view();
     Set<String> machines = cluster.workers().stream().map(SimulatedWorker::nodeId).collect(Collectors.toSet());
     cluster.admit(leader);
+    sticky.forget(view, control, home -> !machines.contains(home.nodeId()));
     boolean first = true;
     for (Node node : view.all(Table.NODE)) {
       if (!machines.contains(node.getId())) {

@@ -7,10 +7,13 @@ import io.swarmd.api.ListTasksResponse;
 import io.swarmd.api.RemoveTaskRequest;
 import io.swarmd.api.RemoveTaskResponse;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.listing.Listing;
 import io.swarmd.controlapi.listing.Runtimes;
 import io.swarmd.model.drift.TaskDrift;
+import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -46,12 +49,16 @@ public final class Tasks {
         .result()).build();
   }
 
-  /** Deletes the task immediately, in any state. */
+  /** Deletes the task immediately, in any state. One that may still write the data of a sticky slot has to stop first. */
   public Function<Transaction, RemoveTaskResponse> remove(RemoveTaskRequest request) {
     Refusal.unlessGiven(request.getTaskId());
     return tx -> {
-      find(tx, request.getTaskId());
-      tx.delete(Table.TASK, request.getTaskId());
+      Task task = find(tx, request.getTaskId());
+      if (TaskStates.onAgent(task) && Sticky.isOn(tx.get(Table.SERVICE, task.getServiceId()))) {
+        tx.update(Table.TASK, TaskStates.desire(task, TaskState.REMOVE));
+      } else {
+        tx.delete(Table.TASK, request.getTaskId());
+      }
       return RemoveTaskResponse.getDefaultInstance();
     };
   }

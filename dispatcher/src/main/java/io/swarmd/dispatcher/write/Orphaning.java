@@ -3,6 +3,7 @@ package io.swarmd.dispatcher.write;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -28,10 +29,16 @@ public final class Orphaning implements WriteRule<Orphaning.Lost> {
   public boolean write(Transaction transaction, String taskId, Lost lost) {
     Optional<Task> stored = transaction.get(Table.TASK, taskId);
     if (isDown(transaction, lost.nodeId())) {
-      stored.filter(Orphaning::mayRun).ifPresent(task -> transaction.update(Table.TASK, task.toBuilder()
-          .setStatus(task.getStatus().toBuilder().setState(TaskState.ORPHANED)).build()));
+      stored.filter(task -> mayRun(task) && !holdsData(transaction, task)).ifPresent(task -> transaction.update(Table.TASK,
+          task.toBuilder().setStatus(task.getStatus().toBuilder().setState(TaskState.ORPHANED)).build()));
     }
     return stored.isPresent();
+  }
+
+  /** The next task of a sticky slot goes to the same node, and has to know when this one has really ended there. */
+  private static boolean holdsData(StoreView view, Task task) {
+    return SlotHome.nodeWithData(view.get(Table.RESOURCE, SlotHome.id(task.getServiceId(), task.getSlot())))
+        .filter(task.getNodeId()::equals).isPresent();
   }
 
   private static boolean isDown(StoreView view, String nodeId) {

@@ -4,11 +4,17 @@ import io.swarmd.api.Annotations;
 import io.swarmd.api.Extension;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.task.TaskTime;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The node that has the data of a sticky slot. Each slot has a resource of its own, so that slots are placed independently of
@@ -70,6 +76,28 @@ public record SlotHome(String serviceId, long slot, String nodeId, String nodeNa
   public static List<SlotHome> of(Collection<Resource> resources) {
     return resources.stream().flatMap(resource -> of(resource).stream()).sorted(Comparator.comparingLong(SlotHome::slot))
         .toList();
+  }
+
+  /**
+   * The home that a slot has, even if it is not stored yet because the label is new (orchestration sheet, 24.2.3 and 24.2.6).
+   *
+   * @param tasks all tasks of the slot
+   * @param nodes finds a node by its id
+   */
+  public static Optional<SlotHome> present(Optional<Resource> stored, Collection<Task> tasks,
+      Function<String, Optional<Node>> nodes) {
+    return ofNewest(tasks, task -> TaskStates.onAgent(task) && TaskStates.wanted(task), nodes)
+        .or(() -> stored.flatMap(SlotHome::of))
+        .or(() -> ofNewest(tasks, task -> TaskStates.mayHaveOutput(task)
+            && (TaskStates.observed(task) != TaskState.REJECTED_VALUE || TaskStates.unconfirmed(task)), nodes));
+  }
+
+  private static Optional<SlotHome> ofNewest(Collection<Task> tasks, Predicate<Task> counts,
+      Function<String, Optional<Node>> nodes) {
+    return tasks.stream()
+        .filter(task -> task.getCopyFromNodeId().isEmpty() && counts.test(task) && nodes.apply(task.getNodeId()).isPresent())
+        .max(TaskTime.FIRST_MADE_FIRST)
+        .map(task -> on(nodes.apply(task.getNodeId()).orElseThrow(), task.getServiceId(), task.getSlot()));
   }
 
   public boolean isForgotten() {

@@ -57,6 +57,15 @@ public enum Sticky {
     };
   }
 
+  /** The task with this value of the label. It may have been made before its service got it. */
+  public Task in(Task task) {
+    if (of(task.getServiceAnnotations()) == this) {
+      return task;
+    }
+    String value = this == MOVE ? "move" : Boolean.toString(this == STAY);
+    return task.toBuilder().setServiceAnnotations(task.getServiceAnnotations().toBuilder().putLabels(LABEL, value)).build();
+  }
+
   /** Whether the node can send and receive volumes. */
   public static boolean copies(Node node) {
     return NetworkCarrier.of(node) != NetworkCarrier.DOCKER_ENGINE;

@@ -49,7 +49,7 @@ public final class ConstraintEnforcer extends Reconciler<String> {
     view.get(Table.NODE, nodeId).filter(node -> node.getSpec().getAvailability() == Availability.ACTIVE)
         .ifPresent(node -> misfits(node, view).forEach(
             task -> write(nodeId, Unit.of(task.getId(),
-                new Unit.Update<>(Table.TASK, Rejection.of(task, "constraint enforcer", ERROR, now))))));
+                new Unit.Update<>(Table.TASK, Rejection.of(task, "constraint enforcer", ERROR, view, now))))));
   }
 
   /** Subtracts the tasks one by one from the node's resources, and returns those that no longer fit. */

@@ -2,8 +2,11 @@ package io.swarmd.orchestrator.enforcer;
 
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
 import java.time.Instant;
 
 /**
@@ -16,8 +19,15 @@ public final class Rejection {
 
   private Rejection() {}
 
-  /** @param enforcer names who rejects it */
-  static Task of(Task task, String enforcer, String error, Instant now) {
+  /**
+   * A task of a sticky slot is asked to stop instead: its successor has to know when it has really ended.
+   *
+   * @param enforcer names who rejects it
+   */
+  static Task of(Task task, String enforcer, String error, StoreView view, Instant now) {
+    if (TaskStates.onAgent(task) && Sticky.isOn(view.get(Table.SERVICE, task.getServiceId()))) {
+      return TaskStates.desire(task, TaskState.SHUTDOWN);
+    }
     return task.toBuilder().setStatus(task.getStatus().toBuilder().setState(TaskState.REJECTED)
         .setTimestamp(WireTime.timestamp(now)).setMessage(BEGINNING + enforcer).setErr(error)
         .clearAppliedBy().clearAppliedAt()).build();

@@ -23,7 +23,7 @@ public final class VolumeEnforcer extends Reconciler<String> {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.VOLUME).lookingUp(Table.TASK);
+    return Interest.in(Table.VOLUME).lookingUp(Table.TASK, Table.SERVICE);
   }
 
   @Override
@@ -38,6 +38,6 @@ public final class VolumeEnforcer extends Reconciler<String> {
     view.get(Table.VOLUME, volumeId).filter(volume -> volume.getSpec().getAvailability() == VolumeAvailability.DRAIN)
         .ifPresent(drained -> view.find(Index.TASK_BY_VOLUME, volumeId).stream().filter(Rejection::isPossible)
             .forEach(task -> write(volumeId, Unit.of(task.getId(),
-                new Unit.Update<>(Table.TASK, Rejection.of(task, "volume enforcer", ERROR, now))))));
+                new Unit.Update<>(Table.TASK, Rejection.of(task, "volume enforcer", ERROR, view, now))))));
   }
 }

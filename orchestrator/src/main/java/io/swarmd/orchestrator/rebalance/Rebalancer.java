@@ -12,6 +12,7 @@ import io.swarmd.model.node.NodeName;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.ServiceOption;
+import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.update.UpdateRule;
@@ -144,7 +145,8 @@ public final class Rebalancer {
   }
 
   private static boolean asks(Service service) {
-    return ServiceMode.of(service) == ServiceMode.REPLICATED && ServiceOption.REBALANCE.isOn(service.getSpec());
+    return ServiceMode.of(service) == ServiceMode.REPLICATED && ServiceOption.REBALANCE.isOn(service.getSpec())
+        && !Sticky.isOn(service.getSpec());
   }
 
   /** Adds the services and slots that are due to the worklist. */

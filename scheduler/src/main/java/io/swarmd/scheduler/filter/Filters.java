@@ -86,6 +86,7 @@ public final class Filters {
         HostAddressFilter.of(task),
         BuiltImageFilter.of(task),
         BlueGreenFilter.of(task),
+        CopyFilter.of(task),
         ofVolumes,
         SettingFilter.of(task)).<Filter>flatMap(Optional::stream).toList(), ofVolumes.isPresent() ? volumes::position : () -> 0);
   }

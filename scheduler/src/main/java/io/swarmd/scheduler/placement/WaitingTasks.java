@@ -76,6 +76,11 @@ public final class WaitingTasks {
     }
   }
 
+  /** Call this when labels of the service ask for other nodes, and its tasks are removed. Groups do not differ by labels. */
+  public void forgetGroups(String serviceId) {
+    idle.keySet().removeIf(key -> key.serviceId().equals(serviceId));
+  }
+
   /** Call this when the service changed: the reasons that its tasks have may be outdated. */
   public void stir(String serviceId) {
     for (Group group : busy.values()) {

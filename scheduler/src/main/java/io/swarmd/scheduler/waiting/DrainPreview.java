@@ -30,7 +30,8 @@ import java.util.stream.Stream;
 /** Where a node's tasks would go if it were drained. The scheduler decides on a copy of the store in which it is. */
 final class DrainPreview {
 
-  private static final List<Table<?>> LOOKED_AT = List.of(Table.NODE, Table.SERVICE, Table.TASK, Table.NETWORK, Table.VOLUME);
+  private static final List<Table<?>> LOOKED_AT =
+      List.of(Table.NODE, Table.SERVICE, Table.TASK, Table.NETWORK, Table.VOLUME, Table.EXTENSION, Table.RESOURCE);
 
   private DrainPreview() {}
 
@@ -87,7 +88,7 @@ final class DrainPreview {
 
   /** The task that will replace this one: with the same networks and ports, and without a node. */
   private static Task waiting(Task task) {
-    Task.Builder waiting = task.toBuilder().clearNodeId().clearAssignedGenericResources();
+    Task.Builder waiting = task.toBuilder().clearNodeId().clearCopyFromNodeId().clearAssignedGenericResources();
     waiting.getStatusBuilder().setState(TaskState.PENDING).clearErr();
     return waiting.build();
   }

@@ -6,6 +6,8 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.RefusingNode;
 import io.swarmd.api.v1.WaitingReason;
 import io.swarmd.api.v1.WaitingTask;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.scheduler.Standing;
 import io.swarmd.scheduler.StartFirst;
@@ -14,6 +16,7 @@ import io.swarmd.scheduler.filter.Filters.Reason;
 import io.swarmd.scheduler.host.Host;
 import io.swarmd.scheduler.host.Hosts;
 import io.swarmd.scheduler.placement.GroupKey;
+import io.swarmd.scheduler.sticky.Destination;
 import io.swarmd.scheduler.volume.Volumes;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -53,7 +56,8 @@ final class WaitingReasons {
       return Optional.of(WaitingTask.newBuilder().setTaskId(task.getId()).setText(task.getStatus().getErr()).build());
     }
     return switch (Standing.of(task)) {
-      case WAITING, PRESET -> Optional.of(unplaced(task).toBuilder().setTaskId(task.getId()).build());
+      case WAITING, PRESET -> Optional.of(ofStickySlot(task).orElseGet(() -> unplaced(task)).toBuilder()
+          .setTaskId(task.getId()).build());
       default -> Optional.empty();
     };
   }
@@ -62,6 +66,28 @@ final class WaitingReasons {
     String error = task.getStatus().getErr();
     return WaitingTask.newBuilder().setTaskId(task.getId())
         .setText("its networks and ports are not allocated yet" + (error.isEmpty() ? "" : ": " + error)).build();
+  }
+
+  /** Empty for tasks of other services. */
+  private Optional<WaitingTask> ofStickySlot(Task task) {
+    Sticky mode = Destination.mode(task, view);
+    if (mode == Sticky.OFF) {
+      return Optional.empty();
+    }
+    return Optional.of(switch (Destination.of(task, mode, view)) {
+      case Destination.Anywhere anywhere -> unplaced(mode.in(task));
+      case Destination.Away away -> unplaced(mode.in(task));
+      case Destination.Absent absent -> withoutItsNode(absent.error());
+      case Destination.Home home -> home.refusal(task, hosts().find(home.nodeId()).orElseThrow(), volumes())
+          .map(WaitingReasons::withoutItsNode).orElseGet(WaitingReasons::aboutToBePlaced);
+      case Destination.Occupied old -> WaitingTask.newBuilder().setText("waits for task " + old.taskId() + " to stop on "
+          + NodeName.of(view.get(Table.NODE, old.nodeId()), old.nodeId()) + ", as both would write the same data").build();
+    });
+  }
+
+  private static WaitingTask withoutItsNode(String error) {
+    return WaitingTask.newBuilder().setText(error)
+        .setHint("swarmctl service forget starts a slot on another node, without its data").build();
   }
 
   private WaitingTask unplaced(Task task) {

@@ -107,8 +107,15 @@ public class Cluster implements Managers {
   public final SimulatedWorker addWorker(String nodeId) {
     SimulatedWorker worker = new SimulatedWorker(environment, nodeId, machines.describe(nodeId),
         new SimulatedConnections(environment, network, this, nodeId), disks.on(nodeId), observer);
+    worker.machine().data().readOthersBy((source, task) -> network.call(nodeId, source, () -> dataOf(source, task)));
     workers.add(worker);
     return worker;
+  }
+
+  private CompletableFuture<Long> dataOf(String nodeId, Task task) {
+    return workers.stream().filter(worker -> worker.nodeId().equals(nodeId) && worker.isRunning()).findFirst()
+        .map(worker -> CompletableFuture.completedFuture(worker.machine().data().of(task)))
+        .orElseGet(() -> CompletableFuture.failedFuture(Status.UNAVAILABLE.asRuntimeException()));
   }
 
   /** Starts the managers, waits until the cluster and its nodes are stored, and starts the agents. */

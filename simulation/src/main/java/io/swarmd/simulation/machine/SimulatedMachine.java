@@ -36,6 +36,7 @@ public final class SimulatedMachine implements TaskExecutor {
   private final String nodeId;
   private final Observer observer;
   private final MachineDisks disks;
+  private final SlotData data;
   private NodeDescription description;
   private final TreeMap<String, SimulatedTask> tasks = new TreeMap<>();
   private TaskBehavior behavior = TaskBehavior.ROUGH;
@@ -51,6 +52,12 @@ public final class SimulatedMachine implements TaskExecutor {
     this.description = description;
     this.disks = disks;
     this.observer = observer;
+    this.data = new SlotData(nodeId, observer);
+  }
+
+  /** The data of sticky slots. It outlasts a loss of power. */
+  public SlotData data() {
+    return data;
   }
 
   /** Changes the hardware of the machine. The agent reads it with {@link #describe}. */
@@ -99,11 +106,13 @@ public final class SimulatedMachine implements TaskExecutor {
 
   void started(Task task) {
     disks.started(task);
+    data.write(task, true);
     observer.taskStarts(task, nodeId);
   }
 
   void ended(Task task) {
     disks.ended(task);
+    data.write(task, false);
     observer.taskEnds(task, nodeId);
   }
 

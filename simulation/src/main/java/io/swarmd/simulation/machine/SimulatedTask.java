@@ -8,14 +8,18 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.CountedRequests;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.rollout.ErrorCounters;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
 /** A task on a machine. All its controllers share this object. */
 public final class SimulatedTask implements TaskController {
 
   /** The error of a task that ended when its machine lost power. */
   public static final String ENDED_WITH_MACHINE = "the task does not run here any more";
+
+  private static final Duration LONGEST_COPY = Duration.ofSeconds(10);
 
   private enum Phase { NEW, PREPARED, RUNNING, ENDED }
 
@@ -66,9 +70,27 @@ public final class SimulatedTask implements TaskController {
     if (preparing.isEmpty()) {
       CompletableFuture<Void> prepared = new CompletableFuture<>();
       preparing = Optional.of(prepared);
-      machine.later(machine.behavior().prepare(), () -> finishPreparing(prepared));
+      if (task.getCopyFromNodeId().isEmpty()) {
+        machine.later(machine.behavior().prepare(), () -> finishPreparing(prepared));
+      } else {
+        CompletableFuture<Long> copy = machine.data().beginCopy(task);
+        machine.later(LONGEST_COPY, () -> finishCopying(prepared, copy));
+      }
     }
     return preparing.get().copy();
+  }
+
+  private void finishCopying(CompletableFuture<Void> prepared, CompletableFuture<Long> copy) {
+    if (phase != Phase.NEW || preparing.filter(prepared::equals).isEmpty()) {
+      return;
+    }
+    if (copy.state() == Future.State.SUCCESS && !machine.chance(machine.behavior().stumble())) {
+      machine.data().endCopy(task, copy.resultNow());
+      finishPreparing(prepared);
+    } else {
+      preparing = Optional.empty();
+      prepared.completeExceptionally(new TemporaryFailure("the copy of its volumes broke off"));
+    }
   }
 
   private void finishPreparing(CompletableFuture<Void> prepared) {

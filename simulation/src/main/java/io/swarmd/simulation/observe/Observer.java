@@ -27,6 +27,14 @@ public interface Observer {
   /** A running task has ended: by itself, because it was stopped, or with its machine. */
   default void taskEnds(Task task, String nodeId) {}
 
+  /**
+   * A task of a sticky slot has written to the slot's data on its machine.
+   *
+   * @param found how many writes that data had before
+   * @param starts whether this is its first write; otherwise it is its last
+   */
+  default void taskWrites(Task task, String nodeId, long found, boolean starts) {}
+
   /** A leader has sent the command of a scheduled job to a task. */
   default void commandRuns(String taskId, String job) {}
 

@@ -5,6 +5,7 @@ import io.swarmd.api.PortConfig.PublishMode;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.model.sticky.Sticky;
 import io.swarmd.orchestrator.startorder.Readiness;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -24,7 +25,8 @@ final class BlockedTasks {
     }
     return switch (task.getStatus().getState()) {
       case NEW -> nothingToGive(view, claims, service, task);
-      case PENDING -> nodes(view, task).stream().allMatch(node -> Placement.refusal(view, task, node).isPresent());
+      case PENDING -> nodes(view, service, task).stream()
+          .allMatch(node -> Placement.refusal(view, task, node).isPresent());
       default -> false;
     };
   }
@@ -34,7 +36,10 @@ final class BlockedTasks {
         && rightly(view, claims, service, task));
   }
 
-  private static Collection<io.swarmd.api.Node> nodes(StoreView view, Task task) {
+  private static Collection<io.swarmd.api.Node> nodes(StoreView view, Service service, Task task) {
+    if (Sticky.isOn(service.getSpec())) {
+      return StickyRules.nodes(view, service, task);
+    }
     return task.getNodeId().isEmpty()
         ? view.all(Table.NODE) : view.get(Table.NODE, task.getNodeId()).stream().toList();
   }

@@ -47,6 +47,11 @@ public final class Checks implements Observer {
   }
 
   @Override
+  public void taskWrites(Task task, String nodeId, long found, boolean starts) {
+    commits.sticky().written(task, nodeId, found, starts);
+  }
+
+  @Override
   public void agentStarted(String nodeId) {
     networks(nodeId).agentStarted();
   }

@@ -32,6 +32,7 @@ public final class CommitCheck {
   private final ConfigRules configs;
   private final VersionRules versions;
   private final ScheduleRules schedules;
+  private final StickyRules sticky;
   private final Violations violations;
   private final Trace trace;
   private final List<Consumer<Change.Updated<Service>>> changesByManagers = new ArrayList<>();
@@ -52,6 +53,7 @@ public final class CommitCheck {
     this.configs = new ConfigRules(violations);
     this.versions = new VersionRules(violations);
     this.schedules = new ScheduleRules(violations);
+    this.sticky = new StickyRules(violations);
     this.violations = violations;
     this.trace = trace;
   }
@@ -84,6 +86,7 @@ public final class CommitCheck {
       updates.check(committed);
       jobs.check(committed);
       moves.check(committed);
+      sticky.check(committed);
       claims.check(committed);
       cluster.check(committed);
       tunnels.check(committed);
@@ -115,6 +118,7 @@ public final class CommitCheck {
     versions.check(view);
     claims.rebuild(view);
     moves.forget();
+    sticky.forget();
     startOrder.forget(view);
     checked = view.version();
     latest = view;
@@ -133,6 +137,11 @@ public final class CommitCheck {
   /** The rules for certificates, the root and network keys. */
   public ClusterRules cluster() {
     return cluster;
+  }
+
+  /** The rules for the data of sticky slots. */
+  public StickyRules sticky() {
+    return sticky;
   }
 
   /** The number of checked transactions. */

@@ -36,7 +36,8 @@ public final class Convergence {
    */
   public Optional<String> missing(Map<String, Set<String>> runningByNode) {
     return nodes(runningByNode.keySet()).or(this::services).or(this::tasks).or(this::overfull)
-        .or(() -> ConfigRules.missing(view)).or(() -> machines(runningByNode));
+        .or(() -> ConfigRules.missing(view)).or(() -> machines(runningByNode))
+        .or(() -> StickyRules.missing(view));
   }
 
   private Optional<String> nodes(Set<String> machines) {

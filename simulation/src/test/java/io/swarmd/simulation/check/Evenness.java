@@ -8,6 +8,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.ServiceOption;
+import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
@@ -65,7 +66,7 @@ final class Evenness {
     boolean complete = tasks.size() == service.getSpec().getReplicated().getReplicas()
         && tasks.stream().allMatch(task -> TaskStates.observed(task) == TaskState.RUNNING_VALUE);
     return ServiceMode.of(service) == ServiceMode.REPLICATED && ServiceOption.REBALANCE.isOn(service.getSpec())
-        && fitsAnywhere && needsNothing && complete && atRest();
+        && !Sticky.isOn(service.getSpec()) && fitsAnywhere && needsNothing && complete && atRest();
   }
 
   private boolean atRest() {

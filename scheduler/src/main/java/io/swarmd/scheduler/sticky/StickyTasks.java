@@ -1,0 +1,175 @@
+package io.swarmd.scheduler.sticky;
+
+import io.swarmd.api.Node;
+import io.swarmd.api.Resource;
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.sticky.Sticky;
+import io.swarmd.scheduler.host.Hosts;
+import io.swarmd.scheduler.volume.Volumes;
+import io.swarmd.store.Change;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.Unit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The tasks of sticky slots that wait for a node. Each is decided when it is added, and again when its slot or the node that it
+ * depends on has changed.
+ */
+public final class StickyTasks {
+
+  /** A task with the label that its service has now, and where it may go. */
+  public record Decided(Task task, Sticky mode, Destination destination) {
+
+    /** The task as it is assigned. */
+    public Task placed(Task assigned) {
+      return destination instanceof Destination.Away away ? assigned.toBuilder().setCopyFromNodeId(away.nodeId()).build()
+          : assigned;
+    }
+
+    /** Adds to the unit that assigns the task: nothing has changed meanwhile, and the slot's home is stored. */
+    public Unit guard(Unit placement, Node chosen, StoreView view) {
+      List<Unit.Write> writes = new ArrayList<>();
+      writes.add(new Unit.Require("the slot of task " + task.getId() + " has its data where it had, and no other task",
+          head -> Destination.mode(task, head) == mode && Destination.of(task, mode, head).equals(destination)));
+      writes.addAll(placement.writes());
+      SlotHome home = destination instanceof Destination.Away away ? away.home()
+          : SlotHome.on(chosen, task.getServiceId(), task.getSlot());
+      Optional<Resource> stored = view.get(Table.RESOURCE, slotOf(task));
+      if (stored.isEmpty() && view.get(Table.EXTENSION, SlotHome.EXTENSION.getId()).isEmpty()) {
+        writes.add(new Unit.Create<>(Table.EXTENSION, SlotHome.EXTENSION));
+      }
+      if (!SlotHome.nodeWithData(stored).equals(Optional.of(home.nodeId()))) {
+        Resource next = home.resource(stored);
+        writes.add(stored.isEmpty() ? new Unit.Create<>(Table.RESOURCE, next) : new Unit.Update<>(Table.RESOURCE, next));
+      }
+      return new Unit(placement.key(), writes);
+    }
+  }
+
+  private final Hosts hosts;
+  private final Volumes volumes;
+  /** Of sticky services only. */
+  private final Map<String, Sticky> modes = new HashMap<>();
+  private final Set<String> changedModes = new LinkedHashSet<>();
+  private final Map<String, Task> tasks = new LinkedHashMap<>();
+  private final Map<String, Decided> decided = new HashMap<>();
+  private final Map<String, Set<String>> bySlot = new HashMap<>();
+  private final Map<String, Set<String>> byNode = new HashMap<>();
+  private final Set<String> changed = new LinkedHashSet<>();
+  private long position;
+  private long volumePosition;
+
+  public StickyTasks(Hosts hosts, Volumes volumes) {
+    this.hosts = hosts;
+    this.volumes = volumes;
+  }
+
+  /** Call this with every change. */
+  public void take(Change<?> change) {
+    switch (change.object()) {
+      case Service service ->
+          setMode(service.getId(), change instanceof Change.Deleted<?> ? Sticky.OFF : Sticky.of(service.getSpec()));
+      case Task task when !tasks.isEmpty() -> changed.addAll(bySlot.getOrDefault(slotOf(task), Set.of()));
+      case Resource resource -> changed.addAll(bySlot.getOrDefault(resource.getId(), Set.of()));
+      case Node node -> changed.addAll(byNode.getOrDefault(node.getId(), Set.of()));
+      default -> { }
+    }
+  }
+
+  /** Call this before the first task is added. */
+  public void start(StoreView view) {
+    view.all(Table.SERVICE).forEach(service -> setMode(service.getId(), Sticky.of(service.getSpec())));
+    changedModes.clear();
+  }
+
+  private void setMode(String serviceId, Sticky mode) {
+    Sticky before = mode == Sticky.OFF ? modes.remove(serviceId) : modes.put(serviceId, mode);
+    if (mode != (before == null ? Sticky.OFF : before)) {
+      changedModes.add(serviceId);
+    }
+  }
+
+  /** The services whose label changed since the last call. Their waiting tasks have to be added again. */
+  public List<String> takeChangedServices() {
+    List<String> services = List.copyOf(changedModes);
+    changedModes.clear();
+    return services;
+  }
+
+  /** Adds the task if its service is sticky, and returns whether it did. */
+  public boolean add(Task task) {
+    if (!modes.containsKey(task.getServiceId())) {
+      return false;
+    }
+    tasks.put(task.getId(), task);
+    put(bySlot, slotOf(task), task.getId());
+    changed.add(task.getId());
+    return true;
+  }
+
+  public void remove(String taskId) {
+    Task task = tasks.isEmpty() ? null : tasks.remove(taskId);
+    if (task != null) {
+      drop(bySlot, slotOf(task), taskId);
+      changed.remove(taskId);
+      forgetDecision(taskId);
+    }
+  }
+
+  /** Empty for other tasks. */
+  public Optional<Decided> decisionOf(String taskId) {
+    return Optional.ofNullable(decided.get(taskId));
+  }
+
+  /** Decides the tasks for which something has changed. */
+  public List<Decided> decide(StoreView view) {
+    if (!tasks.isEmpty()) {
+      hosts.since(position).filter(some -> volumePosition == volumes.position()).ifPresentOrElse(
+          some -> some.forEach(one -> changed.addAll(byNode.getOrDefault(one.host().id(), Set.of()))),
+          () -> changed.addAll(tasks.keySet()));
+    }
+    position = hosts.position();
+    volumePosition = volumes.position();
+    List<Decided> all = new ArrayList<>(changed.size());
+    for (String taskId : changed) {
+      Task task = tasks.get(taskId);
+      Sticky mode = modes.get(task.getServiceId());
+      Decided decision = new Decided(mode.in(task), mode, Destination.of(task, mode, view));
+      forgetDecision(taskId);
+      decided.put(taskId, decision);
+      put(byNode, decision.destination().nodeId(), taskId);
+      all.add(decision);
+    }
+    changed.clear();
+    return all;
+  }
+
+  private void forgetDecision(String taskId) {
+    Decided old = decided.remove(taskId);
+    if (old != null) {
+      drop(byNode, old.destination().nodeId(), taskId);
+    }
+  }
+
+  private static String slotOf(Task task) {
+    return SlotHome.id(task.getServiceId(), task.getSlot());
+  }
+
+  private static void put(Map<String, Set<String>> index, String key, String taskId) {
+    index.computeIfAbsent(key, none -> new LinkedHashSet<>()).add(taskId);
+  }
+
+  private static void drop(Map<String, Set<String>> index, String key, String taskId) {
+    index.computeIfPresent(key, (same, ids) -> ids.remove(taskId) && ids.isEmpty() ? null : ids);
+  }
+}

@@ -1,0 +1,278 @@
+package io.swarmd.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeDescription;
+import io.swarmd.api.NodeSpec;
+import io.swarmd.api.NodeSpec.Availability;
+import io.swarmd.api.RemoveNodeRequest;
+import io.swarmd.api.RemoveTaskRequest;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.UpdateNodeRequest;
+import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.controlapi.ControlService;
+import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.simulation.cluster.CheckedCluster;
+import io.swarmd.simulation.cluster.SimulatedManager;
+import io.swarmd.simulation.cluster.SimulatedWorker;
+import io.swarmd.simulation.machine.TaskBehavior;
+import io.swarmd.simulation.network.Conditions;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.simulated.LogFaults;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Slots that keep their data. All the time the cluster's checks hold that no slot has two writers or loses a write. */
+class StickySlotsTest {
+
+  private static final Duration WHILE = Duration.ofMinutes(2);
+  /** Tasks take up to an hour to stop. */
+  private static final TaskBehavior SLOW_TO_STOP = new TaskBehavior(Duration.ofSeconds(1), Duration.ofSeconds(1),
+      Duration.ofHours(1), 0, 0, 0, 0, 0, Duration.ofSeconds(1), Duration.ofSeconds(1), 0);
+
+  private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
+  private final CheckedCluster cluster = new CheckedCluster(environment, 4, LogFaults.NONE);
+  private final Answers answers = new Answers();
+
+  @Test
+  @Tag("looks-after-itself-36")
+  void slotsReturnToTheirNodes() {
+    start("true", 3);
+    Map<Long, String> first = running();
+    assertThat(first).hasSize(3);
+
+    change(spec -> spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/db:2"));
+    assertThat(running()).isEqualTo(first);
+    change(spec -> spec.getReplicatedBuilder().setReplicas(1));
+    assertThat(running()).isEqualTo(Map.of(1L, first.get(1L)));
+    change(spec -> spec.getReplicatedBuilder().setReplicas(0));
+    cluster.group().elect(1);
+    pass(WHILE);
+    change(spec -> spec.getReplicatedBuilder().setReplicas(3));
+    assertThat(running()).isEqualTo(first);
+    change(spec -> spec.getAnnotationsBuilder().putLabels("swarmd.stopped", "true"));
+    assertThat(running()).isEmpty();
+    change(spec -> spec.getAnnotationsBuilder().removeLabels("swarmd.stopped"));
+    cluster.crash(worker(first.get(2L)), true);
+    pass(WHILE);
+    cluster.start(worker(first.get(2L)));
+    pass(WHILE);
+
+    assertThat(running()).isEqualTo(first);
+    assertThat(cluster.commits().sticky().returns()).isEqualTo(10);
+  }
+
+  @Test
+  @Tag("looks-after-itself-37")
+  void slotWaitsForItsNodeAndSaysSo() {
+    start("true", 1);
+    String home = task().getNodeId();
+    String waits = "waits for host-" + home + ", which has its data: ";
+
+    setNode(home, node -> node.setAvailability(Availability.DRAIN));
+    pass(WHILE);
+    assertThat(task().getStatus().getErr()).isEqualTo(waits + "it is drained");
+    setNode(home, node -> node.setAvailability(Availability.ACTIVE));
+    change(spec -> spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.id!=" + home));
+    assertThat(task().getStatus().getErr()).startsWith(waits + "scheduling constraints not satisfied (node.id");
+    change(spec -> spec.getTaskBuilder().clearPlacement());
+    assertThat(running()).containsEntry(1L, home);
+    cluster.crash(worker(home), true);
+    pass(WHILE);
+    assertThat(task().getStatus().getErr()).isEqualTo(waits + "it is down");
+    control().removeNode(RemoveNodeRequest.newBuilder().setNodeId(home).build(), answers.then(removed -> { }));
+    pass(WHILE);
+    assertThat(task().getStatus().getErr()).isEqualTo(waits + "it was removed from the swarm");
+
+    new StickyWorkload(new Random(1), answers).forget(view(), control(), slot -> true);
+    pass(WHILE);
+    assertThat(running().get(1L)).isNotEqualTo(home).isEqualTo(home());
+  }
+
+  @Test
+  void newTaskWaitsHoweverLongTheOldOneRuns() {
+    start("true", 1);
+    Task old = task();
+    worker(old.getNodeId()).machine().behavior(SLOW_TO_STOP);
+
+    control().removeTask(RemoveTaskRequest.newBuilder().setTaskId(old.getId()).build(), answers.then(removed -> { }));
+    pass(WHILE);
+    assertThat(worker(old.getNodeId()).machine().running()).containsExactly(old.getId());
+    assertThat(task().getStatus().getState()).isEqualTo(TaskState.PENDING);
+    pass(Duration.ofHours(1));
+    assertThat(running()).containsEntry(1L, old.getNodeId());
+  }
+
+  @Test
+  void nodeThatWasCutOffForDaysStopsItsTaskFirst() {
+    start("true", 1);
+    Task old = task();
+    worker(old.getNodeId()).machine().behavior(SLOW_TO_STOP);
+
+    cluster.cutOff(old.getNodeId());
+    pass(Duration.ofHours(25));
+    assertThat(worker(old.getNodeId()).machine().running()).containsExactly(old.getId());
+    cluster.network().healAll();
+    pass(Duration.ofMinutes(65));
+    assertThat(running()).containsEntry(1L, old.getNodeId());
+    assertThat(cluster.commits().sticky().returns()).isEqualTo(1);
+  }
+
+  @Test
+  void labelThatComesWithAnUpdateKeepsTheNodesAndGoesWithTheHomes() {
+    start("false", 6);
+    Map<Long, String> first = running();
+
+    change(spec -> {
+      spec.getAnnotationsBuilder().putLabels(Sticky.LABEL, "true");
+      spec.getUpdateBuilder().setParallelism(0);
+      spec.getTaskBuilder().setForceUpdate(1);
+    });
+    assertThat(running()).isEqualTo(first);
+    assertThat(SlotHome.of(view().all(Table.RESOURCE))).hasSize(6);
+    change(spec -> spec.getAnnotationsBuilder().removeLabels(Sticky.LABEL));
+    assertThat(SlotHome.of(view().all(Table.RESOURCE))).isEmpty();
+  }
+
+  @Test
+  @Tag("looks-after-itself-38")
+  void drainTakesTheDataAlong() {
+    String source = beginMove();
+    assertThat(home()).isEqualTo(source);
+    pass(WHILE);
+
+    assertThat(running().get(1L)).isNotEqualTo(source).isEqualTo(home());
+    assertThat(worker(home()).machine().data().of(task())).isEqualTo(3);
+  }
+
+  @Test
+  @Tag("looks-after-itself-39")
+  void anotherTargetIsChosenWhenOneDiesAndTheSourceIsWaitedFor() {
+    String source = beginMove();
+    String target = task().getNodeId();
+
+    cluster.crash(worker(target), true);
+    cluster.crash(worker(source), true);
+    pass(WHILE);
+    assertThat(home()).isEqualTo(source);
+    assertThat(task().getStatus().getErr()).endsWith("which has its data: it is down");
+    assertThat(worker(source).machine().data().of(task())).isEqualTo(2);
+    cluster.start(worker(source));
+    pass(WHILE);
+    assertThat(running().get(1L)).isNotIn(source, target).isEqualTo(home());
+    assertThat(cluster.commits().sticky().moves()).isEqualTo(1);
+  }
+
+  @Test
+  void moveIsGivenUpWhenTheSourceIsActiveAgain() {
+    String source = beginMove();
+
+    setNode(source, node -> node.setAvailability(Availability.ACTIVE));
+    pass(WHILE);
+    assertThat(running()).containsEntry(1L, source);
+    assertThat(cluster.commits().sticky().returns()).isEqualTo(1);
+  }
+
+  /** Returns the drained node, as soon as another copies from it. */
+  private String beginMove() {
+    start("move", 1);
+    String source = task().getNodeId();
+    setNode(source, node -> node.setAvailability(Availability.DRAIN));
+    passUntil(() -> task().getCopyFromNodeId().equals(source) && task().getStatus().getState() == TaskState.PREPARING);
+    return source;
+  }
+
+  private void start(String label, int replicas) {
+    cluster.network().conditions(Conditions.GOOD);
+    for (SimulatedWorker worker : cluster.workers()) {
+      worker.machine().behavior(TaskBehavior.CALM);
+      NodeDescription.Builder machine = worker.machine().describe().join().toBuilder();
+      machine.getEngineBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "simulated");
+      worker.changeHardware(machine.setHostname("host-" + worker.nodeId()).build());
+    }
+    cluster.start();
+    pass(Duration.ofSeconds(10));
+    ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+    spec.getAnnotationsBuilder().setName("db").putLabels(Sticky.LABEL, label);
+    spec.getReplicatedBuilder().setReplicas(replicas);
+    spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/db:1");
+    control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), answers.then(created -> { }));
+    pass(WHILE);
+  }
+
+  private void change(Consumer<ServiceSpec.Builder> change) {
+    Service service = view().all(Table.SERVICE).iterator().next();
+    ServiceSpec.Builder spec = service.getSpec().toBuilder();
+    change.accept(spec);
+    control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
+        .setServiceVersion(service.getMeta().getVersion()).setSpec(spec).build(), answers.then(updated -> { }));
+    pass(WHILE);
+    assertThat(view().get(Table.SERVICE, service.getId()).map(Service::getSpec)).contains(spec.build());
+  }
+
+  private void setNode(String id, Consumer<NodeSpec.Builder> change) {
+    Node node = view().get(Table.NODE, id).orElseThrow();
+    NodeSpec.Builder spec = node.getSpec().toBuilder();
+    change.accept(spec);
+    control().updateNode(UpdateNodeRequest.newBuilder().setNodeId(id).setNodeVersion(node.getMeta().getVersion()).setSpec(spec)
+        .build(), answers.then(updated -> { }));
+  }
+
+  private void pass(Duration span) {
+    environment.runFor(span);
+    cluster.violations().throwIfAny();
+  }
+
+  private void passUntil(BooleanSupplier reached) {
+    for (int step = 0; !reached.getAsBoolean(); step++) {
+      assertThat(step).as("steps of 10 ms").isLessThan(10_000);
+      pass(Duration.ofMillis(10));
+    }
+  }
+
+  /** The nodes on which slots really run. */
+  private Map<Long, String> running() {
+    return view().all(Table.TASK).stream().filter(task -> task.getStatus().getState() == TaskState.RUNNING
+            && worker(task.getNodeId()).machine().running().contains(task.getId()))
+        .collect(Collectors.toMap(Task::getSlot, Task::getNodeId));
+  }
+
+  /** The task of the only slot. */
+  private Task task() {
+    return view().all(Table.TASK).stream().filter(TaskStates::wanted).findFirst().orElseThrow();
+  }
+
+  private String home() {
+    Optional<String> stored = SlotHome.nodeWithData(view().get(Table.RESOURCE, SlotHome.id(task().getServiceId(), 1)));
+    return stored.orElseThrow();
+  }
+
+  private SimulatedWorker worker(String nodeId) {
+    return cluster.workers().stream().filter(worker -> worker.nodeId().equals(nodeId)).findFirst().orElseThrow();
+  }
+
+  private ControlService control() {
+    return cluster.leader().flatMap(SimulatedManager::control).orElseThrow();
+  }
+
+  private StoreView view() {
+    return cluster.leader().flatMap(SimulatedManager::store).orElseThrow().view();
+  }
+}

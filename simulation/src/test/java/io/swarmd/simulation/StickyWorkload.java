@@ -1,0 +1,62 @@
+package io.swarmd.simulation;
+
+import io.swarmd.api.Resource;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.UpdateConfig.UpdateOrder;
+import io.swarmd.api.UpdateResourceRequest;
+import io.swarmd.controlapi.ControlService;
+import io.swarmd.model.service.ServiceOption;
+import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.sticky.Sticky;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Predicate;
+
+/** Makes services sticky, and lets slots forget their nodes. */
+final class StickyWorkload {
+
+  private static final List<String> VALUES = List.of("move", "move", "true", "false");
+
+  private final Random random;
+  private final Answers answers;
+
+  StickyWorkload(Random random, Answers answers) {
+    this.random = random;
+    this.answers = answers;
+  }
+
+  /** Gives one in so many specs another label, and takes from all sticky ones what would be refused. */
+  ServiceSpec use(ServiceSpec given, int oneIn) {
+    ServiceSpec.Builder spec = given.toBuilder();
+    if (spec.hasReplicated() && random.nextInt(oneIn) == 0) {
+      spec.getAnnotationsBuilder().putLabels(Sticky.LABEL, VALUES.get(random.nextInt(VALUES.size())));
+    }
+    if (Sticky.of(spec.getAnnotations()) != Sticky.OFF) {
+      spec.getAnnotationsBuilder().removeLabels(ServiceOption.REBALANCE.label()).removeLabels("swarmd.update");
+      if (spec.hasUpdate()) {
+        spec.getUpdateBuilder().setOrder(UpdateOrder.STOP_FIRST);
+      }
+      if (spec.hasRollback()) {
+        spec.getRollbackBuilder().setOrder(UpdateOrder.STOP_FIRST);
+      }
+    }
+    return spec.build();
+  }
+
+  /** Forgets a few slots, also such that run. */
+  void forgetSome(StoreView view, ControlService control) {
+    forget(view, control, home -> random.nextInt(4) == 0);
+  }
+
+  void forget(StoreView view, ControlService control, Predicate<SlotHome> which) {
+    for (Resource stored : view.all(Table.RESOURCE)) {
+      SlotHome.of(stored).filter(home -> !home.isForgotten() && which.test(home)).ifPresent(home -> control.updateResource(
+          UpdateResourceRequest.newBuilder().setResourceId(stored.getId()).setResourceVersion(stored.getMeta().getVersion())
+              .setAnnotations(home.forgotten().resource(Optional.empty()).getAnnotations()).build(),
+          answers.then(response -> { })));
+    }
+  }
+}

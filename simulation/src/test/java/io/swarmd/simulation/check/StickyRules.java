@@ -1,0 +1,130 @@
+package io.swarmd.simulation.check;
+
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeSpec.Availability;
+import io.swarmd.api.Resource;
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.store.Change;
+import io.swarmd.store.ChangeSet;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Checks on the machines that a sticky slot never has two writers, and that no task starts on data that lacks a write
+ * (orchestration sheet, 24.3 and 24.4). A slot begins anew when it is forgotten or its label is removed.
+ */
+public final class StickyRules {
+
+  /** A slot since it began anew. */
+  private static final class Life {
+    /** The tasks that were assigned in this time. */
+    private final Set<String> tasks = new HashSet<>();
+    private final Set<String> writers = new TreeSet<>();
+    private Optional<Long> writes = Optional.empty();
+    private String lastNode = "";
+  }
+
+  private final Violations violations;
+  private final Map<String, Life> slots = new HashMap<>();
+  private int returns;
+  private int moves;
+
+  StickyRules(Violations violations) {
+    this.violations = violations;
+  }
+
+  void check(ChangeSet committed) {
+    for (Change<?> change : committed.changes()) {
+      switch (change.object()) {
+        case Task task when change instanceof Change.Updated<?> updated && TaskStates.unassigned((Task) updated.old())
+            && TaskStates.onAgent(task) && Sticky.isOn(committed.after().get(Table.SERVICE, task.getServiceId())) ->
+            slots.computeIfAbsent(slot(task), id -> new Life()).tasks.add(task.getId());
+        case Resource home when SlotHome.of(home).filter(SlotHome::isForgotten).isPresent() -> slots.remove(home.getId());
+        case Service service when !Sticky.isOn(service.getSpec()) ->
+            slots.keySet().removeIf(slot -> slot.startsWith(SlotHome.prefix(service.getId())));
+        default -> { }
+      }
+    }
+  }
+
+  /** Changes were missed, and a slot may have been forgotten by one of them. */
+  void forget() {
+    slots.clear();
+  }
+
+  void written(Task task, String nodeId, long found, boolean starts) {
+    Life life = slots.get(slot(task));
+    if (life == null || !life.tasks.contains(task.getId())) {
+      return;
+    }
+    if (starts && !life.writers.isEmpty()) {
+      violations.add("two writers of " + slot(task) + ": " + life.writers + " and " + task.getId() + " on " + nodeId);
+    }
+    if (life.writes.filter(all -> all != found).isPresent()) {
+      violations.add(task.getId() + " found " + found + " of " + life.writes.get() + " writes of " + slot(task) + " on " + nodeId);
+    }
+    if (starts) {
+      life.writers.add(task.getId());
+      returns += life.lastNode.equals(nodeId) ? 1 : 0;
+      moves += life.lastNode.isEmpty() || life.lastNode.equals(nodeId) ? 0 : 1;
+    } else {
+      life.writers.remove(task.getId());
+    }
+    life.writes = Optional.of(found + 1);
+    life.lastNode = nodeId;
+  }
+
+  /** How many tasks found the data that another had left on the same node. */
+  public int returns() {
+    return returns;
+  }
+
+  /** How many tasks found the data that another had left on another node. */
+  public int moves() {
+    return moves;
+  }
+
+  /** Others than the orchestrator ask a sticky task to stop where they would end another one (orchestration sheet, 24.3.3). */
+  static boolean mayBeStopped(Task old, Task task, Set<String> by) {
+    return TaskStates.onAgent(old) && (task.getDesiredState() == TaskState.REMOVE ? by.contains("control-api")
+        : task.getDesiredState() == TaskState.SHUTDOWN
+            && (by.contains("enforcer") || by.contains("volume-enforcer") || by.contains("slot-homes")));
+  }
+
+  /** The nodes that a task without one may go to. */
+  static Collection<Node> nodes(StoreView view, Service service, Task task) {
+    Sticky mode = Sticky.of(service.getSpec());
+    Optional<String> homeId = SlotHome.nodeWithData(view.get(Table.RESOURCE, slot(task)));
+    Optional<Node> home = homeId.flatMap(id -> view.get(Table.NODE, id));
+    boolean leaves = mode == Sticky.MOVE
+        && home.filter(node -> node.getSpec().getAvailability() == Availability.DRAIN && Sticky.copies(node)).isPresent();
+    return homeId.isPresent() && !leaves ? home.stream().toList()
+        : view.all(Table.NODE).stream().filter(node -> mode != Sticky.MOVE || Sticky.copies(node)).toList();
+  }
+
+  /** Describes a home that is left over, or that a running task lacks. */
+  static Optional<String> missing(StoreView view) {
+    return SlotHome.of(view.all(Table.RESOURCE)).stream().filter(home -> !Sticky.isOn(view.get(Table.SERVICE, home.serviceId())))
+        .map(home -> "left over: " + home).findFirst()
+        .or(() -> view.all(Table.TASK).stream()
+            .filter(task -> TaskStates.onAgent(task) && Sticky.isOn(view.get(Table.SERVICE, task.getServiceId()))
+                && !SlotHome.nodeWithData(view.get(Table.RESOURCE, slot(task))).equals(Optional.of(task.getNodeId())))
+            .map(task -> "not at the home of its slot: " + TaskRules.describe(task)).findFirst());
+  }
+
+  private static String slot(Task task) {
+    return SlotHome.id(task.getServiceId(), task.getSlot());
+  }
+}
