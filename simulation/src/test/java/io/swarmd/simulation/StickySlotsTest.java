@@ -47,8 +47,8 @@ class StickySlotsTest {
   private static final TaskBehavior SLOW_TO_STOP = new TaskBehavior(Duration.ofSeconds(1), Duration.ofSeconds(1),
       Duration.ofHours(1), 0, 0, 0, 0, 0, Duration.ofSeconds(1), Duration.ofSeconds(1), 0);
 
-  private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
-  private final CheckedCluster cluster = new CheckedCluster(environment, 4, LogFaults.NONE);
+  private SimulatedEnvironment environment = new SimulatedEnvironment(1);
+  private CheckedCluster cluster = new CheckedCluster(environment, 4, LogFaults.NONE);
   private final Answers answers = new Answers();
 
   @Test
@@ -190,6 +190,51 @@ class StickySlotsTest {
     assertThat(cluster.commits().sticky().returns()).isEqualTo(1);
   }
 
+  /** The random workload has few moves, so this one has little else. {@code -Dsticky.seeds=300} runs more. */
+  @Test
+  void noWriteIsLostWhileNodesAreDrainedUnderFaults() {
+    int moves = 0;
+    int returns = 0;
+    for (long seed = Long.getLong("sticky.from", 1); seed <= Long.getLong("sticky.seeds", 6); seed++) {
+      environment = new SimulatedEnvironment(seed);
+      cluster = new CheckedCluster(environment, 4, LogFaults.NONE);
+      try {
+        drainUnderFaults(new Random(seed));
+      } catch (RuntimeException | AssertionError failure) {
+        throw new AssertionError("seed " + seed + ": " + failure.getMessage(), failure);
+      }
+      moves += cluster.commits().sticky().moves();
+      returns += cluster.commits().sticky().returns();
+    }
+    System.out.println("sticky slots moved " + moves + " times, and returned " + returns + " times");
+    assertThat(moves).isPositive();
+  }
+
+  private void drainUnderFaults(Random random) {
+    start("move", 4);
+    cluster.workers().forEach(worker -> worker.machine().behavior(TaskBehavior.ROUGH));
+    cluster.network().conditions(random.nextBoolean() ? Conditions.GOOD : Conditions.BAD);
+    cluster.group().behave(random.nextBoolean() ? LogFaults.NONE : LogFaults.WILD);
+    Chaos chaos = new Chaos(cluster, random);
+    for (int step = 0; step < 60; step++) {
+      if (random.nextInt(3) == 0 || cluster.leader().isEmpty()) {
+        chaos.act();
+      } else if (random.nextInt(5) == 0) {
+        ask(spec -> spec.setReplicated(spec.getReplicatedBuilder().setReplicas(2 + random.nextInt(3)))
+            .getTaskBuilder().setForceUpdate(random.nextInt(2)));
+      } else {
+        setNode(cluster.workers().get(random.nextInt(4)).nodeId(),
+            node -> node.setAvailability(random.nextInt(5) < 2 ? Availability.DRAIN : Availability.ACTIVE));
+      }
+      pass(Duration.ofMillis(random.nextInt(12_000)));
+    }
+    chaos.stop();
+    pass(WHILE);
+    cluster.workers().forEach(worker -> setNode(worker.nodeId(), node -> node.setAvailability(Availability.ACTIVE)));
+    pass(WHILE);
+    assertThat(running()).hasSize((int) service().getSpec().getReplicated().getReplicas());
+  }
+
   /** Returns the drained node, as soon as another copies from it. */
   private String beginMove() {
     start("move", 1);
@@ -214,17 +259,26 @@ class StickySlotsTest {
     spec.getReplicatedBuilder().setReplicas(replicas);
     spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/db:1");
     control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), answers.then(created -> { }));
-    pass(WHILE);
+    pass(Duration.ofSeconds(30));
+  }
+
+  private Service service() {
+    return view().all(Table.SERVICE).iterator().next();
   }
 
   private void change(Consumer<ServiceSpec.Builder> change) {
-    Service service = view().all(Table.SERVICE).iterator().next();
+    ServiceSpec asked = ask(change);
+    pass(WHILE);
+    assertThat(service().getSpec()).isEqualTo(asked);
+  }
+
+  private ServiceSpec ask(Consumer<ServiceSpec.Builder> change) {
+    Service service = service();
     ServiceSpec.Builder spec = service.getSpec().toBuilder();
     change.accept(spec);
     control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
         .setServiceVersion(service.getMeta().getVersion()).setSpec(spec).build(), answers.then(updated -> { }));
-    pass(WHILE);
-    assertThat(view().get(Table.SERVICE, service.getId()).map(Service::getSpec)).contains(spec.build());
+    return spec.build();
   }
 
   private void setNode(String id, Consumer<NodeSpec.Builder> change) {

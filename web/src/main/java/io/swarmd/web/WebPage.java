@@ -15,6 +15,7 @@ import io.swarmd.web.access.AccessControl;
 import io.swarmd.web.change.ChangeRoutes;
 import io.swarmd.web.detail.HistoryRoutes;
 import io.swarmd.web.detail.LogRoute;
+import io.swarmd.web.detail.SlotRoutes;
 import io.swarmd.web.detail.UsageRoute;
 import io.swarmd.web.detail.VersionRoutes;
 import io.swarmd.web.detail.WaitingRoutes;
@@ -84,9 +85,11 @@ public final class WebPage implements AutoCloseable {
     new WaitingRoutes(managers).routes(routes);
     new UsageRoute(managers).routes(routes);
     new VersionRoutes(managers).routes(routes);
+    new SlotRoutes(managers).routes(routes);
     new LogRoute(managers).routes(routes);
     if (settings.changes) {
       new ChangeRoutes(managers).routes(routes);
+      new SlotRoutes(managers).changes(routes);
     }
     Handler accessFilter = AccessControl.accessFilter(settings.access, settings.isSecure(), routes);
     routes.withHeads();

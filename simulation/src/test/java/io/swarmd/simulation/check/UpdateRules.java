@@ -9,6 +9,7 @@ import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.model.scaling.AskedCount;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.service.SteeringLabels;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
@@ -107,7 +108,9 @@ final class UpdateRules {
 
   /** Whether a user requested the update or rollback, which is always allowed. */
   private static boolean asked(Service before, Service now) {
-    return !now.hasUpdateStatus() && now.hasPreviousSpec() && now.getPreviousSpec().equals(before.getSpec())
+    boolean onlySteered = !now.getSpec().equals(before.getSpec())
+        && SteeringLabels.without(now.getSpec()).equals(SteeringLabels.without(before.getSpec()));
+    return !now.hasUpdateStatus() && (onlySteered || now.hasPreviousSpec() && now.getPreviousSpec().equals(before.getSpec()))
         || state(now) == UpdateState.ROLLBACK_STARTED && now.getPreviousSpec().equals(before.getSpec())
             && (now.getUpdateStatus().getMessage().equals(ASKED) && now.getSpec().equals(SpecChange.back(before))
             || now.getUpdateStatus().getMessage().startsWith(ASKED + " to version "));

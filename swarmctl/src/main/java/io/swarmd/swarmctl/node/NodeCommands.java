@@ -34,6 +34,7 @@ import io.swarmd.swarmctl.listing.Filters;
 import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.lookup.Names;
 import io.swarmd.swarmctl.lookup.Objects;
+import io.swarmd.swarmctl.sticky.DrainedSlots;
 import io.swarmd.swarmctl.task.TaskHistory;
 import io.swarmd.swarmctl.task.TaskTable;
 import io.swarmd.swarmctl.text.Columns;
@@ -180,7 +181,19 @@ public final class NodeCommands {
     }
 
     static Command drain() {
-      return availability("drain", "Drain nodes", Availability.DRAIN, "Node %s was already drained");
+      return Command.of("drain", "Drain nodes", "<node ID>...", ArgumentRule.some("missing node ID"),
+          List.of(DrainedSlots.DETACH), NodeChanges::drain);
+    }
+
+    /** All nodes are drained before the first wait, so that no data moves to one that is next. */
+    private static void drain(Invocation in) {
+      List<Runnable> moves = new ArrayList<>();
+      in.forEachArgument(typed -> {
+        Runnable slots = DrainedSlots.of(in, Objects.node(in.control(), typed).getId());
+        change(in, typed, spec -> spec.toBuilder().setAvailability(Availability.DRAIN).build(), "Node %s was already drained");
+        moves.add(slots);
+      });
+      moves.forEach(Runnable::run);
     }
 
     static Command promote() {

@@ -40,6 +40,7 @@ import io.swarmd.swarmctl.service.option.TaskCount;
 import io.swarmd.swarmctl.service.progress.Progress;
 import io.swarmd.swarmctl.service.progress.Replicas;
 import io.swarmd.swarmctl.service.progress.Statuses;
+import io.swarmd.swarmctl.sticky.StickySlots;
 import io.swarmd.swarmctl.task.PortText;
 import io.swarmd.swarmctl.task.TaskHistory;
 import io.swarmd.swarmctl.task.TaskTable;
@@ -71,7 +72,7 @@ public final class ServiceCommands {
             List.of(ALL, Output.FORMAT), in -> Output.each(in, typed -> inspect(in, typed))),
         ServiceCreation.command(), ServiceChanges.update(), ServiceChanges.rollback(), ServiceChanges.scale(),
         RunCommands.promote(), VersionCommands.history(), VersionCommands.diff(),
-        RunCommands.stop(), RunCommands.start(), RunCommands.restart(), RunCommands.run(),
+        RunCommands.stop(), RunCommands.start(), RunCommands.restart(), RunCommands.run(), StickySlots.forget(),
         Command.of("remove", "Remove services", "<service ID>...", ArgumentRule.some("service ID missing"), List.of(),
             in -> in.forEachArgument(typed -> remove(in, typed))).alias("rm"),
         LogCommands.ofServices()).alias("svc");
@@ -100,6 +101,7 @@ public final class ServiceCommands {
         in.out().println();
         TaskTable.print(in, tasks, in.on(ALL.name()));
       }
+      StickySlots.print(in, List.of(service));
       ExecJobTable.print(in, List.of(service));
       RolloutDetails.print(in, List.of(service));
     });
@@ -165,6 +167,7 @@ public final class ServiceCommands {
                 ScalingTable.print(in, services);
                 ExecJobTable.print(in, services);
                 RolloutDetails.print(in, services);
+                StickySlots.print(in, services);
               }));
     }
 

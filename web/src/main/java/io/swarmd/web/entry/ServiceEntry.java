@@ -18,6 +18,7 @@ import io.swarmd.model.scaling.Aim;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.scaling.ScalingText;
 import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.sticky.Sticky;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -48,6 +49,7 @@ public final class ServiceEntry {
         .texts("volumes", task.getContainer().getMountsList().stream().filter(mount -> mount.getType() == Mount.Type.CLUSTER)
             .map(Mount::getSource).toList())
         .texts("constraints", task.getPlacement().getConstraintsList())
+        .text("sticky", Sticky.isOn(spec) ? Sticky.of(spec).name().toLowerCase(Locale.ROOT) : "")
         .number("version", service.getSpecVersion().getIndex())
         .time("made", service.getMeta().getCreatedAt());
     Resources reserved = task.getResources().getReservations();

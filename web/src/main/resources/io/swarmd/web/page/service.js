@@ -10,6 +10,7 @@ import {factList} from './node.js';
 import {rollout} from './rollout.js';
 import {scaling, scalingByLoad} from './scaling.js';
 import {replicas} from './services.js';
+import {slots} from './slots.js';
 import {fact, swarm} from './swarm.js';
 import {taskTable, worstFirst} from './tasks.js';
 import {usage} from './usage.js';
@@ -41,6 +42,7 @@ function details(service) {
       service.memoryLimit && memory(service.memoryLimit)].filter(part => part).join(', ')],
     ['Secrets', names('secrets', service.secrets)], ['Configs', names('configs', service.configs)],
     ['Cluster volumes', (service.volumes ?? []).join(', ')],
+    ['Its data', {stay: 'stays on the node of each slot', move: 'moves with a slot when its node is drained'}[service.sticky]],
     ['Made', moment(service.made)], ['Id', service.id]];
 }
 
@@ -86,9 +88,11 @@ export function service(id) {
   const size = scaling(id);
   const load = scalingByLoad(id);
   const had = versions(id);
+  const data = slots(id);
   const here = make('div', {}, standing, size.element, load.element, update.element, trial.element, why.element,
     about, used.element,
-    make('h2', {}, 'Tasks'), current.element, none, output.element, make('h2', {}, 'Past tasks'), past.element, noPast,
+    make('h2', {}, 'Tasks'), current.element, none, data.element, output.element,
+    make('h2', {}, 'Past tasks'), past.element, noPast,
     make('h2', {}, 'Versions'), had.element, make('h2', {}, 'Events'), happened.element);
   let shown = '';
   let known;
@@ -148,6 +152,7 @@ export function service(id) {
       update.update(one);
       trial.update(one);
       had.update(one);
+      data.update(one, tasksOf(id));
       why.update(tasksOf(id));
       used.update(usage.services[id], tasksOf(id));
       const pairs = details(one);

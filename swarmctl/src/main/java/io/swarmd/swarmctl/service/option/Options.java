@@ -17,6 +17,7 @@ import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.scaling.Aim;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.sticky.Sticky;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.UsageException;
@@ -112,6 +113,8 @@ public final class Options {
         label(Flag.text("--scale-memory", "", "the same for its memory"), Aim.Kind.MEMORY.label()),
         label(Flag.text("--scale-min", "1", "the fewest tasks when it is scaled by load"), Scaling.MIN),
         label(Flag.text("--scale-max", "", "the most tasks when it is scaled by load"), Scaling.MAX),
+        label(Flag.text("--sticky", "false", "whether slots return to the node that has their data: true, move or false")
+            .oneOf("true", "move", "false"), Sticky.LABEL),
         new Option(Flag.unsigned("--replicas-max-per-node", "0", "how many tasks one node may have, 0 for any number"),
             ModeOptions::replicasPerNode));
     static final List<Option> UPDATE = Option.all(LABELS.update(), List.of(

@@ -1,0 +1,71 @@
+package io.swarmd.model.sticky;
+
+import io.swarmd.api.Node;
+import io.swarmd.api.Task;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.task.TaskTime;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Where the data of a slot is, and what its task does, for people. Pure.
+ *
+ * @param node the name of the node that has the data
+ */
+public record ShownHome(SlotHome home, String node, Use use, String text) {
+
+  /** What happens with the data. */
+  public enum Use {
+    /** A task has it on its node. Such a slot cannot be forgotten. */
+    IN_USE,
+    /** The slot has no task that should run. */
+    IDLE,
+    /** A task is about to get a node. */
+    PENDING,
+    /** A task cannot get a node. */
+    WAITING,
+    /** A task copies it to another node. */
+    MOVING
+  }
+
+  /**
+   * Leaves out slots that were forgotten.
+   *
+   * @param tasks all tasks of the homes' service
+   * @param nodes finds a node by its id
+   */
+  public static List<ShownHome> of(List<SlotHome> homes, Collection<Task> tasks, Function<String, Optional<Node>> nodes) {
+    Map<Long, List<Task>> slots = tasks.stream().filter(TaskStates::wanted).collect(Collectors.groupingBy(Task::getSlot));
+    return homes.stream().filter(home -> !home.isForgotten())
+        .map(home -> of(home, slots.getOrDefault(home.slot(), List.of()), nodes)).toList();
+  }
+
+  private static ShownHome of(SlotHome home, List<Task> wanted, Function<String, Optional<Node>> nodes) {
+    boolean inUse = wanted.stream().anyMatch(task -> TaskStates.onAgent(task) && task.getNodeId().equals(home.nodeId()));
+    Optional<Task> newest = wanted.stream().filter(task -> !TaskStates.terminal(task)).max(TaskTime.FIRST_MADE_FIRST);
+    String node = NodeName.of(nodes.apply(home.nodeId()), home.nodeName());
+    if (inUse || newest.isEmpty()) {
+      return inUse ? new ShownHome(home, node, Use.IN_USE, "in use") : new ShownHome(home, node, Use.IDLE, "kept, no task");
+    }
+    Task task = newest.get();
+    String error = task.getStatus().getErr();
+    if (!task.getCopyFromNodeId().isEmpty()) {
+      String progress = error.isEmpty() ? task.getStatus().getMessage() : error;
+      return new ShownHome(home, node, Use.MOVING,
+          "moves to " + NodeName.of(nodes.apply(task.getNodeId()), task.getNodeId()) + ": " + progress);
+    }
+    return error.isEmpty() ? new ShownHome(home, node, Use.PENDING, "waits for its old task to stop")
+        : new ShownHome(home, node, Use.WAITING, error.startsWith("waits") ? error : "waits: " + error);
+  }
+
+  /** Why the slot cannot be forgotten now; empty if it can. */
+  public Optional<String> refusalToForget(String slotName) {
+    return use == Use.IN_USE ? Optional.of(slotName + " has a task on " + node
+        + ", which would become its node again: drain that node or stop the service first") : Optional.empty();
+  }
+}

@@ -1,0 +1,128 @@
+package io.swarmd.swarmctl.sticky;
+
+import io.swarmd.api.GetNodeRequest;
+import io.swarmd.api.ListServicesRequest;
+import io.swarmd.api.Service;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.sticky.ShownHome;
+import io.swarmd.model.sticky.ShownHome.Use;
+import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.text.VisibleText;
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Flag;
+import io.swarmd.swarmctl.command.Invocation;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Says what a drain does to the sticky slots of a node, and follows those that move until their data is elsewhere. */
+public final class DrainedSlots {
+
+  public static final Flag DETACH = Flag.toggle("--detach", "-d", "do not wait until the data of sticky slots has moved");
+
+  private static final Duration LOOK = Duration.ofMillis(500);
+  /** A slot is without a task, or has an outdated error, for a moment while its task is replaced. */
+  private static final int LOOKS_UNTIL_STUCK = 4;
+
+  private final Invocation in;
+  private final String nodeId;
+  /** The last line of each slot that had its data on the node. */
+  private final Map<String, String> said = new HashMap<>();
+  private final Map<String, Integer> stuckLooks = new HashMap<>();
+  private final Set<String> left = new LinkedHashSet<>();
+
+  private DrainedSlots(Invocation in, String nodeId) {
+    this.in = in;
+    this.nodeId = nodeId;
+  }
+
+  /**
+   * Prepares to follow a drain. Call this before the drain, as a small volume may have moved by the first look after it.
+   *
+   * @return follows it, and fails if data that should move cannot
+   */
+  public static Runnable of(Invocation in, String nodeId) {
+    DrainedSlots slots = new DrainedSlots(in, nodeId);
+    for (Service service : slots.services()) {
+      slots.homes(service).stream().filter(slots::isHere).forEach(shown -> slots.said.put(StickySlots.name(service, shown), ""));
+    }
+    return slots::follow;
+  }
+
+  private void follow() {
+    if (said.isEmpty()) {
+      return;
+    }
+    while (look() && !in.on(DETACH.name())) {
+      in.sleep(LOOK);
+      if (!NodeFitness.drained(in.control().getNode(GetNodeRequest.newBuilder().setNodeId(nodeId).build()).getNode())) {
+        throw new CommandException("the node is not drained any more");
+      }
+    }
+    if (!left.isEmpty() && !in.on(DETACH.name())) {
+      throw new CommandException("the node is drained, but still has the data of " + String.join(", ", left)
+          + ": keep it up, so that the data can move later");
+    }
+  }
+
+  /** Returns whether a move is under way. */
+  private boolean look() {
+    left.clear();
+    boolean underWay = false;
+    for (Service service : services()) {
+      for (ShownHome shown : homes(service)) {
+        String name = StickySlots.name(service, shown);
+        if (said.containsKey(name)) {
+          underWay |= look(name, shown, Sticky.of(service.getSpec()));
+        }
+      }
+    }
+    return underWay;
+  }
+
+  private boolean look(String name, ShownHome shown, Sticky mode) {
+    if (!isHere(shown)) {
+      say(name, "has its data on " + shown.node() + " now");
+      return false;
+    }
+    String idle = "has no task; its data stays on " + shown.node();
+    if (mode != Sticky.MOVE) {
+      say(name, shown.use() == Use.IDLE ? idle : "waits for " + shown.node() + ", which has its data");
+      return false;
+    }
+    left.add(name);
+    if (shown.use() == Use.IDLE || shown.use() == Use.WAITING) {
+      boolean stuck = stuckLooks.merge(name, 1, Integer::sum) >= LOOKS_UNTIL_STUCK || in.on(DETACH.name());
+      if (stuck) {
+        say(name, shown.use() == Use.IDLE ? idle : shown.text());
+      }
+      return !stuck;
+    }
+    stuckLooks.remove(name);
+    say(name, shown.use() == Use.MOVING ? shown.text() : "stops, so that its data can move");
+    return true;
+  }
+
+  private void say(String name, String text) {
+    if (!text.equals(said.put(name, text))) {
+      in.out().println(VisibleText.message(name + " " + text));
+    }
+  }
+
+  private boolean isHere(ShownHome shown) {
+    return shown.home().nodeId().equals(nodeId);
+  }
+
+  private List<Service> services() {
+    return in.control().listServices(ListServicesRequest.newBuilder()
+            .setFilters(ListServicesRequest.Filters.newBuilder().putLabels(Sticky.LABEL, "")).build())
+        .getServicesList().stream().filter(service -> Sticky.isOn(service.getSpec())).toList();
+  }
+
+  private List<ShownHome> homes(Service service) {
+    return StickySlots.of(in, service, StickySlots.stored(in, service));
+  }
+}

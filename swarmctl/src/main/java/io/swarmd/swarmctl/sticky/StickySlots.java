@@ -1,0 +1,101 @@
+package io.swarmd.swarmctl.sticky;
+
+import io.swarmd.api.ListNodesRequest;
+import io.swarmd.api.ListResourcesRequest;
+import io.swarmd.api.ListTasksRequest;
+import io.swarmd.api.Node;
+import io.swarmd.api.Resource;
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.UpdateResourceRequest;
+import io.swarmd.model.sticky.ShownHome;
+import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.sticky.Sticky;
+import io.swarmd.swarmctl.command.ArgumentRule;
+import io.swarmd.swarmctl.command.Command;
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Flag;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.UsageException;
+import io.swarmd.swarmctl.lookup.Objects;
+import io.swarmd.swarmctl.text.Columns;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The table of where slots have their data, and the command that lets a slot go. */
+public final class StickySlots {
+
+  private static final Flag FORCE = Flag.toggle("--force", "-f", "do not ask first");
+  private static final Pattern SLOT = Pattern.compile("(.+)\\.([0-9]{1,18})");
+
+  private StickySlots() {}
+
+  /** Prints nothing if no slot of the services has data. */
+  public static void print(Invocation in, List<Service> services) {
+    Columns table = Columns.table(2, "Slot", "Data on", "State");
+    boolean any = false;
+    for (Service service : services) {
+      for (ShownHome shown : Sticky.isOn(service.getSpec()) ? of(in, service, stored(in, service)) : List.<ShownHome>of()) {
+        any = true;
+        table.line(name(service, shown), shown.node(), shown.text());
+      }
+    }
+    if (any) {
+      in.out().println();
+      table.print(in.out());
+    }
+  }
+
+  public static Command forget() {
+    return Command.of("forget", "Let sticky slots start on any node, without their data", "<service ID>.<slot>...",
+        ArgumentRule.some("slot missing, such as web.2"), List.of(FORCE), in -> in.forEachArgument(typed -> forget(in, typed)));
+  }
+
+  private static void forget(Invocation in, String typed) {
+    Matcher parts = SLOT.matcher(typed);
+    if (!parts.matches()) {
+      throw new UsageException("'" + typed + "' names no slot: write the service and a number, such as web.2");
+    }
+    Service service = Objects.service(in.control(), parts.group(1));
+    if (!Sticky.isOn(service.getSpec())) {
+      throw new CommandException("service " + parts.group(1) + " is not sticky");
+    }
+    String id = SlotHome.id(service.getId(), Long.parseLong(parts.group(2)));
+    List<Resource> stored = stored(in, service).stream().filter(resource -> resource.getId().equals(id)).toList();
+    ShownHome shown = of(in, service, stored).stream().findFirst()
+        .orElseThrow(() -> new CommandException(typed + " has no node to forget"));
+    shown.refusalToForget(typed).ifPresent(why -> {
+      throw new CommandException(why);
+    });
+    if (!in.on(FORCE.name()) && !in.confirms(typed + " may then start on another node, with empty volumes. Its data stays on "
+        + shown.node() + ".")) {
+      throw new CommandException("nothing was forgotten");
+    }
+    in.control().updateResource(UpdateResourceRequest.newBuilder().setResourceId(id)
+        .setResourceVersion(stored.getFirst().getMeta().getVersion())
+        .setAnnotations(shown.home().forgotten().resource(Optional.empty()).getAnnotations()).build());
+    in.out().println(typed + " is forgotten; its data stays on " + shown.node());
+  }
+
+  static List<Resource> stored(Invocation in, Service service) {
+    return in.control().listResources(ListResourcesRequest.newBuilder()
+        .setFilters(ListResourcesRequest.Filters.newBuilder().addIdPrefixes(SlotHome.prefix(service.getId()))).build())
+        .getResourcesList();
+  }
+
+  static List<ShownHome> of(Invocation in, Service service, List<Resource> stored) {
+    List<Task> tasks = in.control().listTasks(ListTasksRequest.newBuilder()
+        .setFilters(ListTasksRequest.Filters.newBuilder().addServiceIds(service.getId())).build()).getTasksList();
+    Map<String, Node> nodes = in.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
+        .collect(Collectors.toMap(Node::getId, node -> node));
+    return ShownHome.of(SlotHome.of(stored), tasks, id -> Optional.ofNullable(nodes.get(id)));
+  }
+
+  static String name(Service service, ShownHome shown) {
+    return service.getSpec().getAnnotations().getName() + "." + shown.home().slot();
+  }
+}
