@@ -172,7 +172,8 @@ class StickySlotsTest {
     cluster.crash(worker(source), true);
     pass(WHILE);
     assertThat(home()).isEqualTo(source);
-    assertThat(task().getStatus().getErr()).endsWith("which has its data: it is down");
+    assertThat(running()).isEmpty();
+    assertThat(task().getStatus().getErr()).containsAnyOf("which has its data: it is down", "broke off");
     assertThat(worker(source).machine().data().of(task())).isEqualTo(2);
     cluster.start(worker(source));
     pass(WHILE);

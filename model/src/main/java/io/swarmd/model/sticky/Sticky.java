@@ -9,11 +9,13 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
+import io.swarmd.model.container.SettingNeed;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceOption;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /** What the label {@code swarmd.sticky} asks for. Pure. */
@@ -66,9 +68,14 @@ public enum Sticky {
     return task.toBuilder().setServiceAnnotations(task.getServiceAnnotations().toBuilder().putLabels(LABEL, value)).build();
   }
 
-  /** Whether the node can send and receive volumes. */
+  /**
+   * Whether the node can send and receive volumes. A swarmd of the first release would start the task without its data; it is
+   * known by not reporting the runtimes of its Engine.
+   */
   public static boolean copies(Node node) {
-    return NetworkCarrier.of(node) != NetworkCarrier.DOCKER_ENGINE;
+    Map<String, String> labels = node.getDescription().getEngine().getLabelsMap();
+    boolean tooOld = "docker".equals(labels.get(NetworkCarrier.EXECUTOR_LABEL)) && !labels.containsKey(SettingNeed.RUNTIMES);
+    return NetworkCarrier.of(node) != NetworkCarrier.DOCKER_ENGINE && !tooOld;
   }
 
   /**

@@ -79,6 +79,16 @@ class StickyTest {
   }
 
   @Test
+  void neitherEnginesNorTheFirstReleaseCopy() {
+    Node.Builder node = Node.newBuilder();
+    assertThat(Sticky.copies(node.build())).isFalse();
+    node.getDescriptionBuilder().getEngineBuilder().putLabels("executor", "docker");
+    assertThat(Sticky.copies(node.build())).isFalse();
+    node.getDescriptionBuilder().getEngineBuilder().putLabels("swarmd.engine.runtimes", "runc");
+    assertThat(Sticky.copies(node.build())).isTrue();
+  }
+
+  @Test
   void storesTheNodeOfSlot() {
     SlotHome home = SlotHome.on(Node.newBuilder().setId("n1").build(), "db", 2);
     Optional<Resource> stored = Optional.of(home.resource(Optional.empty()));
