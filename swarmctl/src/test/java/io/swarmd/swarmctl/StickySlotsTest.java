@@ -61,7 +61,7 @@ class StickySlotsTest {
   private void afterLooks(Runnable... steps) {
     Queue<Runnable> next = new ArrayDeque<>(List.of(steps));
     line.control.onListNodes = () -> {
-      if (line.control.questions.stream().anyMatch(ListTasksRequest.class::isInstance)) {
+      if (line.control.questions.reversed().stream().skip(1).limit(1).anyMatch(ListTasksRequest.class::isInstance)) {
         Optional.ofNullable(next.poll()).ifPresent(Runnable::run);
       }
       if (!line.control.changes.isEmpty()) {
