@@ -123,8 +123,9 @@ public final class SlotHomes extends Reconciler<Slot> {
     if (TaskStates.observed(task) != TaskState.READY_VALUE || NodeFitness.losesTasks(target)) {
       return List.of();
     }
+    SlotHome home = SlotHome.on(target.orElseThrow(), task.getServiceId(), task.getSlot());
     return List.of(new Unit.Update<>(Table.TASK, task.toBuilder().clearCopyFromNodeId().build()),
-        new Unit.Update<>(Table.RESOURCE, SlotHome.on(target.orElseThrow(), task.getServiceId(), task.getSlot()).resource(stored)));
+        new Unit.Update<>(Table.RESOURCE, home.resource(stored)));
   }
 
   private static List<Unit.Write> store(SlotHome home, Optional<Resource> stored, StoreView view) {

@@ -103,8 +103,8 @@ public sealed interface Destination {
 
   /** What is to stop on a lost node has no data that counts, unless that node is the home. Then the slot waits for it anyway. */
   private static boolean mayRun(Task task, StoreView view) {
-    return TaskStates.onAgent(task)
-        && (TaskStates.wanted(task) || view.get(Table.NODE, task.getNodeId()).filter(node -> !NodeFitness.down(node)).isPresent());
+    return TaskStates.onAgent(task) && (TaskStates.wanted(task)
+        || view.get(Table.NODE, task.getNodeId()).filter(node -> !NodeFitness.down(node)).isPresent());
   }
 
   /** The node comes early, as the docker command line shows 30 characters. */

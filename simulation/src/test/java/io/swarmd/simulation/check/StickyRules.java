@@ -73,7 +73,8 @@ public final class StickyRules {
       violations.add("two writers of " + slot(task) + ": " + life.writers + " and " + task.getId() + " on " + nodeId);
     }
     if (life.writes.filter(all -> all != found).isPresent()) {
-      violations.add(task.getId() + " found " + found + " of " + life.writes.get() + " writes of " + slot(task) + " on " + nodeId);
+      violations.add(task.getId() + " found " + found + " of " + life.writes.get() + " writes of " + slot(task)
+          + " on " + nodeId);
     }
     if (starts) {
       life.writers.add(task.getId());

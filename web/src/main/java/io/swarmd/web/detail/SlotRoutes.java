@@ -41,7 +41,8 @@ public record SlotRoutes(Managers managers) {
     ArrayNode slots = answer.putArray("slots");
     for (ShownHome shown : shown(call.variable("id"), stored(call.variable("id")))) {
       slots.addObject().put("slot", shown.home().slot()).put("node", shown.home().nodeId())
-          .put("name", VisibleText.message(shown.node())).put("use", shown.use().name().toLowerCase(Locale.ROOT).replace('_', '-'))
+          .put("name", VisibleText.message(shown.node()))
+          .put("use", shown.use().name().toLowerCase(Locale.ROOT).replace('_', '-'))
           .put("text", VisibleText.message(shown.text()));
     }
     return answer;
