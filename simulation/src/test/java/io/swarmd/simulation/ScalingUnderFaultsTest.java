@@ -38,7 +38,7 @@ class ScalingUnderFaultsTest {
   /** In processors. */
   private double load;
 
-  private void start(long seed) {
+  private void start(long seed, Map<String, String> labels) {
     environment = new SimulatedEnvironment(seed);
     cluster = new CheckedCluster(environment, 3, LogFaults.NONE);
     cluster.network().conditions(Conditions.GOOD);
@@ -50,7 +50,7 @@ class ScalingUnderFaultsTest {
     cluster.start();
     environment.runFor(Duration.ofSeconds(5));
     ServiceSpec.Builder spec = ServiceSpec.newBuilder();
-    spec.getAnnotationsBuilder().setName("web").putLabels("swarmd.scale.cpu", "70")
+    spec.getAnnotationsBuilder().setName("web").putAllLabels(labels).putLabels("swarmd.scale.cpu", "70")
         .putLabels("swarmd.scale.min", Long.toString(MIN)).putLabels("swarmd.scale.max", Long.toString(MAX));
     spec.getReplicatedBuilder().setReplicas(1);
     spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/web:1");
@@ -99,7 +99,7 @@ class ScalingUnderFaultsTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void itStaysWithinItsBoundsAndSettles(long seed) {
-    start(seed);
+    start(seed, Map.of());
     Random random = new Random(seed);
     Chaos chaos = new Chaos(cluster, random);
     for (int faults = 0; faults < 30; faults++) {
@@ -119,8 +119,19 @@ class ScalingUnderFaultsTest {
   }
 
   @Test
+  void stickySlotsComeAndGoWithTheLoad() {
+    start(1, Map.of("swarmd.sticky", "true"));
+    for (double next : List.of(2.0, 0.5, 2.0)) {
+      load = next;
+      pass(next < 1 ? 400 : 120);
+      assertThat(count()).isEqualTo(next < 1 ? MIN : 3);
+      assertThat(cluster.missing()).isEmpty();
+    }
+  }
+
+  @Test
   void anUpdateGoesOnWhileItGrowsAndARollbackKeepsTheCount() {
-    start(1);
+    start(1, Map.of());
     load = 3;
     pass(300);
     long before = count();
