@@ -3,8 +3,8 @@ package io.swarmd.orchestrator;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.drift.TaskDrift;
+import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.schedule.PresentService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.sticky.Sticky;
@@ -15,6 +15,7 @@ import io.swarmd.orchestrator.global.GlobalPlan;
 import io.swarmd.orchestrator.rebalance.Rebalancer;
 import io.swarmd.orchestrator.replicated.ReplicaSlot;
 import io.swarmd.orchestrator.replicated.ReplicatedPlan;
+import io.swarmd.orchestrator.rollout.SetPlans;
 import io.swarmd.orchestrator.slot.Slots;
 import io.swarmd.orchestrator.sticky.StickyPlan;
 import io.swarmd.orchestrator.update.UpdateSupervisor;
@@ -30,10 +31,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -125,20 +129,22 @@ final class ServiceReconciler {
 
   private void replicated(Service service, Collection<Task> tasks, StoreView view, Instant now) {
     String id = service.getId();
-    ReplicatedPlan plan = plan(service, tasks, view);
-    fill(service, plan.create().stream().map(number -> Slot.numbered(id, number)).toList(), view, now);
-    remove(id, plan.remove().keySet().stream().map(number -> Slot.numbered(id, number)).toList());
+    Map<Long, ReplicatedPlan> plans =
+        SetPlans.replicated(service, tasks, (replicas, ofSet) -> plan(service, replicas, ofSet, view));
     LinkedHashMap<Slot, List<Task>> kept = new LinkedHashMap<>();
-    for (ReplicaSlot slot : plan.keep()) {
-      if (!rebalancer.owns(service, slot.updatable(), view)) {
-        kept.put(Slot.numbered(id, slot.number()), slot.updatable());
+    plans.forEach((set, plan) -> {
+      fill(service, set, plan.create().stream().map(number -> Slot.numbered(id, number)).toList(), view, now);
+      remove(id, plan.remove().keySet().stream().map(number -> Slot.numbered(id, number)).toList());
+      for (ReplicaSlot slot : plan.keep()) {
+        if (!rebalancer.owns(service, slot.updatable(), view)) {
+          kept.put(Slot.numbered(id, slot.number()), slot.updatable());
+        }
       }
-    }
+    });
     updates.show(service, kept, drift(service, view), now);
   }
 
-  private ReplicatedPlan plan(Service service, Collection<Task> tasks, StoreView view) {
-    long replicas = service.getSpec().getReplicated().getReplicas();
+  private ReplicatedPlan plan(Service service, long replicas, Collection<Task> tasks, StoreView view) {
     return Sticky.isOn(service.getSpec())
         ? StickyPlan.of(replicas, tasks, slot -> slots.updatable(service, slot), StickyPlan.homes(service.getId(), view))
         : ReplicatedPlan.of(replicas, tasks, slot -> slots.updatable(service, slot));
@@ -146,9 +152,8 @@ final class ServiceReconciler {
 
   private void global(Service service, Collection<Task> tasks, StoreView view, Instant now) {
     String id = service.getId();
-    GlobalPlan plan = GlobalPlan.of(view.all(Table.NODE), tasks,
-        ServiceConstraints.of(service.getSpec().getTask()), slot -> slots.updatable(service, slot));
-    fill(service, plan.create().stream().map(node -> Slot.onNode(id, node)).toList(), view, now);
+    GlobalPlan plan = SetPlans.global(service, view.all(Table.NODE), tasks, slot -> slots.updatable(service, slot));
+    fill(service, 0, plan.create().stream().map(node -> Slot.onNode(id, node)).toList(), view, now);
     plan.shutDown().forEach((node, stopping) ->
         launch(Slot.onNode(id, node), Writes.desire(stopping, TaskState.SHUTDOWN)));
     LinkedHashMap<Slot, List<Task>> kept = new LinkedHashMap<>();
@@ -156,14 +161,17 @@ final class ServiceReconciler {
     updates.show(service, kept, drift(service, view), now);
   }
 
-  private void fill(Service service, List<Slot> empty, StoreView view, Instant now) {
+  private void fill(Service service, long set, List<Slot> empty, StoreView view, Instant now) {
     if (empty.isEmpty()) {
       return;
     }
-    TaskTemplate template = maker.template(service, view, now);
+    // The slots of one set have two versions at most.
+    Map<Boolean, TaskTemplate> templates = new HashMap<>();
+    Function<Slot, TaskTemplate> template = slot -> templates.computeIfAbsent(SlotVersions.isNewest(service, slot, set),
+        newest -> maker.template(SlotVersions.of(service, slot, set), view, now));
     Unit.Write asksTheSame = Writes.asksTheSame(service);
     state.work().launchAll(service.getId(), empty, (slot, later, at) -> List.of(asksTheSame, Writes.free(slot),
-        Writes.create(maker.make(template, slot, TaskState.RUNNING))));
+        Writes.create(maker.make(template.apply(slot), slot, TaskState.RUNNING))));
   }
 
   private void launch(Slot slot, List<Unit.Write> writes) {

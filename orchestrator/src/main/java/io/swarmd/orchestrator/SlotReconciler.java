@@ -7,6 +7,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.schedule.PresentService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
@@ -138,7 +139,7 @@ final class SlotReconciler {
       return;
     }
     boolean comesBack = !NodeFitness.paused(node.get())
-        && ServiceConstraints.of(service.getSpec().getTask()).met(node.get());
+        && ServiceConstraints.of(SlotVersions.of(service, slot, 0).getSpec().getTask()).met(node.get());
     restart(service, slot, comesBack ? plan : new RestartPlan(failed, Optional.empty()), younger, view, now);
   }
 
@@ -171,15 +172,16 @@ final class SlotReconciler {
   }
 
   private void followNode(Service service, Slot slot, Collection<Task> tasks, StoreView view, Instant now) {
+    Service version = SlotVersions.of(service, slot, 0);
     NodePlan plan = NodePlan.of(view.get(Table.NODE, slot.nodeId()), tasks,
-        ServiceConstraints.of(service.getSpec().getTask()), new TaskDrift(service, id -> view.get(Table.NODE, id)),
+        ServiceConstraints.of(version.getSpec().getTask()), new TaskDrift(service, id -> view.get(Table.NODE, id)),
         service.getWaitsForOthers(), all -> updatable(service, all));
     List<Unit.Write> writes = new ArrayList<>(Writes.desire(plan.shutDown(), TaskState.SHUTDOWN));
     plan.delete().stream().map(Writes::delete).forEach(writes::add);
     if (plan.create()) {
       writes.addFirst(Writes.asksTheSame(service));
       writes.add(Writes.free(slot));
-      writes.add(Writes.create(maker.make(maker.template(service, view, now), slot, TaskState.RUNNING)));
+      writes.add(Writes.create(maker.make(maker.template(version, view, now), slot, TaskState.RUNNING)));
     }
     launch(slot, writes, EnumSet.of(Reason.NODE), (committed, at) -> {
       plan.shutDown().forEach(task -> state.starts().cancel(task.getId()));

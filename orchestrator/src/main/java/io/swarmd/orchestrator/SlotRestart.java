@@ -3,6 +3,7 @@ package io.swarmd.orchestrator;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskTemplate;
@@ -57,9 +58,8 @@ final class SlotRestart {
 
   /** While the service waits for others, the version that ran before goes on. */
   private TaskTemplate template(Service service, RestartPlan plan, StoreView view, Instant now) {
-    return service.getWaitsForOthers()
-        ? TaskTemplate.again(plan.shutDown().stream().max(TaskTime.FIRST_MADE_FIRST).orElseThrow(), now)
-        : maker.template(service, view, now);
+    Task last = plan.shutDown().stream().max(TaskTime.FIRST_MADE_FIRST).orElseThrow();
+    return service.getWaitsForOthers() ? TaskTemplate.again(last, now) : maker.template(SlotVersions.of(service, last), view, now);
   }
 
   private void restarted(Task task, Slot slot, Replacement replacement, Instant decided, StoreView committed) {

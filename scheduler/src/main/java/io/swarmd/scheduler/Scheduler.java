@@ -11,6 +11,7 @@ import io.swarmd.api.VolumeAttachment;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.resource.GenericResources;
+import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.scheduler.filter.ReadyFilter;
 import io.swarmd.scheduler.host.Charge;
@@ -332,7 +333,8 @@ public final class Scheduler implements ControlLoop {
       List.copyOf(group.waiting()).forEach(task -> waiting.remove(task.getId()));
       return;
     }
-    if (group.key().specVersion() != 0 && service.get().getSpecVersion().getIndex() > group.key().specVersion()) {
+    if (group.key().specVersion() != 0 && service.get().getSpecVersion().getIndex() > group.key().specVersion()
+        && !SlotVersions.differ(service.get())) {
       return;
     }
     String text = group.explain(task -> StartFirst.advice(task, view));

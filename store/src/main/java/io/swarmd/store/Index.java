@@ -3,6 +3,7 @@ package io.swarmd.store;
 import com.google.protobuf.Message;
 import io.swarmd.api.Config;
 import io.swarmd.api.ConfigReference;
+import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.NetworkAttachmentConfig;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
@@ -15,11 +16,13 @@ import io.swarmd.api.VolumeAttachment;
 import io.swarmd.api.VolumePublishStatus;
 import io.swarmd.api.VolumeSecret;
 import io.swarmd.model.image.RegistryLogin;
+import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.startorder.StartOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * An index: finds the objects of a table by a key other than the id (scheduling sheet, 4.1; only the indexes that are used here).
@@ -55,9 +58,9 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
       targets(s.getSpec().getTask().getNetworksCount() > 0
           ? s.getSpec().getTask().getNetworksList() : s.getSpec().getNetworksList()));
   public static final Index<Service> SERVICE_BY_SECRET = new Index<>(Table.SERVICE, "secret",
-      s -> keys(s.getSpec().getTask().getContainer().getSecretsList(), SecretReference::getSecretId));
+      s -> keys(inUse(s, ContainerSpec::getSecretsList), SecretReference::getSecretId));
   public static final Index<Service> SERVICE_BY_CONFIG = new Index<>(Table.SERVICE, "config",
-      s -> keys(s.getSpec().getTask().getContainer().getConfigsList(), ConfigReference::getConfigId));
+      s -> keys(inUse(s, ContainerSpec::getConfigsList), ConfigReference::getConfigId));
   /** By the secrets and configs that the present or the previous spec refers to. */
   public static final Index<Service> SERVICE_BY_DEPENDENCY = new Index<>(Table.SERVICE, "dependency",
       s -> dependencies(s.getSpec().getTask(), s.getPreviousSpec().getTask()));
@@ -118,6 +121,13 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
 
   private static List<String> targets(List<NetworkAttachmentConfig> networks) {
     return keys(networks, NetworkAttachmentConfig::getTarget);
+  }
+
+  /** During a careful update, new tasks are made of the previous spec too. */
+  private static <R> List<R> inUse(Service service, Function<ContainerSpec, List<R>> references) {
+    List<R> present = references.apply(service.getSpec().getTask().getContainer());
+    return !SlotVersions.differ(service) ? present
+        : Stream.concat(present.stream(), references.apply(service.getPreviousSpec().getTask().getContainer()).stream()).toList();
   }
 
   private static List<String> dependencies(TaskSpec... specs) {

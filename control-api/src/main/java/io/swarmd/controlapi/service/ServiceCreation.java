@@ -13,6 +13,7 @@ import io.swarmd.model.scaling.AskedCount;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.startorder.StartOrder;
+import io.swarmd.model.update.CarefulChange;
 import io.swarmd.store.StoreException;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -32,7 +33,7 @@ public final class ServiceCreation {
     ServiceSpec spec = request.getSpec();
     SpecRules.check(request.hasSpec(), spec);
     SpecRules.checkNewConstraints(spec, ServiceSpec.getDefaultInstance());
-    Service.Builder asked = Service.newBuilder().setId(ObjectId.next(environment.random())).setSpec(spec)
+    Service.Builder asked = Service.newBuilder().setId(ObjectId.next(environment.random())).setSpec(CarefulChange.stored(spec))
         .setSpecVersion(Version.getDefaultInstance()).setWaitsForOthers(!StartOrder.of(spec.getAnnotations()).isEmpty());
     if (ServiceMode.of(spec).job()) {
       asked.setJobStatus(JobIterations.first(environment.now()));

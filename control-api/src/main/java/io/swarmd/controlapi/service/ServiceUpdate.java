@@ -15,6 +15,7 @@ import io.swarmd.model.schedule.PresentService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.model.update.CarefulChange;
 import io.swarmd.model.update.SpecChange;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -73,13 +74,13 @@ public final class ServiceUpdate {
       throw Refusal.unimplemented("renaming services is not supported");
     }
     Service.Builder changed = request.getRollback() == UpdateServiceRequest.Rollback.PREVIOUS
-        ? rolledBack(stored) : SpecChange.asked(stored, spec, request.getServiceVersion());
+        ? CarefulChange.rolledBack(stored, rolledBack(stored)) : SpecChange.asked(stored, spec, request.getServiceVersion());
     if (ServiceMode.of(stored).job() && !PresentService.isScheduled(changed.build())) {
       // A job starts a new iteration. It has no update status, as nothing would ever complete it.
       changed.clearUpdateStatus().setJobStatus(JobIterations.next(stored.getJobStatus(), environment.now()))
           .setWaitsForOthers(!StartOrder.of(changed.getSpec().getAnnotations()).isEmpty());
     }
-    if (request.getRollbackTo() != 0 && !ServiceMode.of(stored).job()) {
+    if (request.getRollbackTo() != 0 && !ServiceMode.of(stored).job() && !changed.getRollout().hasTrial()) {
       changed.setUpdateStatus(rollback("manually requested rollback to version " + request.getRollbackTo()));
     }
     changed.getMetaBuilder().setVersion(request.getServiceVersion());

@@ -26,6 +26,7 @@ import io.swarmd.model.placement.NodeRanking;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.port.PortConflict;
 import io.swarmd.model.resource.Amounts;
+import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
@@ -60,6 +61,9 @@ final class SpecRules {
       throw Refusal.invalidArgument(fault);
     });
     checkAvoided(spec.getAnnotations());
+    RolloutPolicy.fault(spec).ifPresent(fault -> {
+      throw Refusal.invalidArgument(fault);
+    });
   }
 
   /** Refuses a service that would wait for itself. Uses only indexes. */

@@ -87,7 +87,8 @@ public final class Tasks {
 
     private Optional<TaskDrift> drift(String serviceId) {
       return view.get(Table.SERVICE, serviceId)
-          .map(service -> new TaskDrift(service, id -> view.get(Table.NODE, id)));
+          // Only the spec is up to date, also for slots that keep the previous one during a careful update.
+          .map(service -> new TaskDrift(service.toBuilder().clearRollout().build(), id -> view.get(Table.NODE, id)));
     }
   }
 }

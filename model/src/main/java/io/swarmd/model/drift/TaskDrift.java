@@ -9,6 +9,8 @@ import io.swarmd.api.TaskState;
 import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.port.HostAddresses;
+import io.swarmd.model.rollout.SlotVersions;
+import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import java.util.Collection;
 import java.util.Optional;
@@ -20,6 +22,8 @@ public final class TaskDrift {
   private final Service service;
   private final ServiceConstraints constraints;
   private final Function<String, Optional<Node>> nodes;
+  /** For the slots that keep the previous spec during a careful update. */
+  private final Optional<TaskDrift> previous;
   /** The service's normalized spec; computed when a task with another version is found. */
   private volatile TaskSpec asked;
   /** The last spec compared: the tasks of a service usually share one instance. */
@@ -32,6 +36,8 @@ public final class TaskDrift {
     this.service = service;
     this.constraints = ServiceConstraints.of(service.getSpec().getTask());
     this.nodes = nodes;
+    this.previous = !SlotVersions.differ(service) ? Optional.empty()
+        : Optional.of(new TaskDrift(SlotVersions.previous(service, 0).toBuilder().clearRollout().build(), nodes));
   }
 
   /** A slot is dirty when it has more than one task, or a dirty one. */
@@ -41,11 +47,14 @@ public final class TaskDrift {
 
   /** Whether the task has to be replaced. */
   public boolean dirty(Task task) {
-    if (service.hasSpecVersion() && task.hasSpecVersion() && service.getSpecVersion().equals(task.getSpecVersion())) {
-      return false;
+    if (previous.isPresent() && !SlotVersions.isNewest(service, Slot.of(task), task.getTaskSet())) {
+      return previous.get().dirty(task);
     }
-    if (task.hasEndpoint()
-        && !NormalForm.of(task.getEndpoint().getSpec()).equals(NormalForm.of(service.getSpec().getEndpoint()))) {
+    if (service.hasSpecVersion() && task.hasSpecVersion() && service.getSpecVersion().equals(task.getSpecVersion())) {
+      // A task of this version that was made while another one was tried has the ports of that one.
+      return service.hasRollout() && hasOtherEndpoint(task);
+    }
+    if (hasOtherEndpoint(task)) {
       return true;
     }
     if (!hasRequestedAddresses(task)
@@ -58,6 +67,11 @@ public final class TaskDrift {
       return false;
     }
     return !keepsItsCredentials(task) || !withoutPullOptions(asks).equals(withoutPullOptions(has));
+  }
+
+  private boolean hasOtherEndpoint(Task task) {
+    return task.hasEndpoint()
+        && !NormalForm.of(task.getEndpoint().getSpec()).equals(NormalForm.of(service.getSpec().getEndpoint()));
   }
 
   /** Whether its published ports have the addresses that a label requests. */

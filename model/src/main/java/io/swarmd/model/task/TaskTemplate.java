@@ -35,6 +35,7 @@ public final class TaskTemplate {
     TaskSpec spec = service.getSpec().getTask();
     Task.Builder task = Task.newBuilder()
         .setServiceId(service.getId())
+        .setTaskSet(service.getRollout().getServingSet())
         .setSpec(spec)
         .setServiceAnnotations(service.getSpec().getAnnotations())
         .setEndpoint(endpoint(service))
@@ -58,6 +59,7 @@ public final class TaskTemplate {
   public static TaskTemplate again(Task old, Instant now) {
     Task.Builder task = Task.newBuilder()
         .setServiceId(old.getServiceId())
+        .setTaskSet(old.getTaskSet())
         .setSpec(old.getSpec())
         .setServiceAnnotations(old.getServiceAnnotations())
         .setEndpoint(Endpoint.newBuilder().setSpec(old.getEndpoint().getSpec()))

@@ -7,6 +7,8 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.Version;
 import io.swarmd.model.drift.TaskDrift;
+import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.SteeringLabels;
@@ -28,6 +30,10 @@ public final class SpecChange {
    * @param version the version of the service that the user has seen
    */
   public static Service.Builder asked(Service service, ServiceSpec spec, Version version) {
+    return CarefulChange.asked(service, usual(service, CarefulChange.stored(spec), version), RolloutPolicy.promotes(spec));
+  }
+
+  private static Service.Builder usual(Service service, ServiceSpec spec, Version version) {
     Service.Builder changed = to(spec, service, version).clearUpdateStatus();
     boolean onlySteered = !spec.equals(service.getSpec()) && spec.equals(SteeringLabels.as(spec, service.getSpec()));
     return onlySteered ? changed
@@ -36,9 +42,18 @@ public final class SpecChange {
 
   /** What a rollback leads to: the previous spec, but with the steering labels of now, and the count that the load asks for. */
   public static ServiceSpec back(Service service) {
-    ServiceSpec back = SteeringLabels.as(service.getSpec(), service.getPreviousSpec());
-    return Scaling.of(service.getSpec()).isEmpty() ? back
-        : back.toBuilder().setReplicated(service.getSpec().getReplicated()).build();
+    return CarefulChange.concerns(service) || Scaling.of(service.getSpec()).isPresent() ? SlotVersions.previousSpec(service)
+        : SteeringLabels.as(service.getSpec(), service.getPreviousSpec());
+  }
+
+  /** A rollback after a failure. It leaves no previous spec. */
+  public static Service.Builder takenBack(Service service) {
+    Service.Builder back =
+        service.toBuilder().setSpec(back(service)).clearSpecVersion().clearPreviousSpec().clearPreviousSpecVersion();
+    if (service.hasPreviousSpecVersion()) {
+      back.setSpecVersion(service.getPreviousSpecVersion());
+    }
+    return CarefulChange.rolledBack(service, back);
   }
 
   private static Service.Builder to(ServiceSpec spec, Service service, Version version) {
@@ -49,11 +64,11 @@ public final class SpecChange {
   }
 
   /** Scaling does not, so new tasks need not wait then: an outage of one service must not spread to others. */
-  private static boolean replacesTasks(Service before, Service after) {
+  static boolean replacesTasks(Service before, Service after) {
     Task running = TaskTemplate.of(before, Optional.empty(), Instant.EPOCH)
         .make("", Slot.numbered(before.getId(), 1), TaskState.RUNNING).toBuilder()
         .clearSpecVersion().setStatus(TaskStatus.newBuilder().setState(TaskState.RUNNING)).build();
-    return new TaskDrift(after, id -> Optional.empty()).dirty(running);
+    return new TaskDrift(after.toBuilder().clearRollout().build(), id -> Optional.empty()).dirty(running);
   }
 
   /**
@@ -62,6 +77,12 @@ public final class SpecChange {
    */
   public static Service byManagers(Service service, ServiceSpec spec) {
     Version version = service.getMeta().getVersion();
+    if (CarefulChange.concerns(service)) {
+      // A mere restart brings nothing new to try, and nobody would come to promote it.
+      boolean promotes = !service.getRollout().hasTrial()
+          && spec.getTask().getForceUpdate() != service.getSpec().getTask().getForceUpdate();
+      return CarefulChange.asked(service, usual(service, spec, version), promotes).build();
+    }
     return ServiceMode.of(service).job() || isUpdating(service)
         ? to(spec, service, version).build() : asked(service, spec, version).build();
   }

@@ -27,6 +27,13 @@ public record UpdateRule(int parallelism, Duration delay, FailureAction failureA
 
   /** The rollback's configuration while the service rolls back, otherwise the update's. */
   public static UpdateRule of(Service service) {
+    UpdateRule rule = configured(service);
+    // What a failure leads to during a trial is not decided by the update (orchestration sheet, 23.4.3).
+    return !service.getRollout().hasTrial() ? rule
+        : new UpdateRule(rule.parallelism, rule.delay, FailureAction.CONTINUE, rule.monitor, rule.maxFailureRatio, rule.order);
+  }
+
+  private static UpdateRule configured(Service service) {
     UpdateRule rule = asWritten(service);
     // A rollback may bring start-first back to a service that has become sticky.
     return rule.order == UpdateOrder.START_FIRST && Sticky.isOn(service.getSpec()) ? new UpdateRule(

@@ -9,6 +9,8 @@ import io.swarmd.api.TaskSpec;
 import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.resource.GenericResources;
+import io.swarmd.model.rollout.SlotVersions;
+import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
@@ -73,10 +75,12 @@ public final class ConstraintEnforcer extends Reconciler<String> {
     return misfits;
   }
 
-  /** The constraints of the current service spec. */
+  /** The constraints of the spec that the task's slot is to run. */
   private static ServiceConstraints constraints(Task task, StoreView view) {
     TaskSpec asking = view.get(Table.SERVICE, task.getServiceId())
-        .map(service -> service.getSpec().getTask()).orElse(task.getSpec());
+        .map(service -> SlotVersions.isNewest(service, Slot.of(task), task.getTaskSet())
+            ? service.getSpec().getTask() : service.getPreviousSpec().getTask())
+        .orElse(task.getSpec());
     return ServiceConstraints.of(asking);
   }
 

@@ -10,6 +10,7 @@ import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.resource.Available;
+import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.sticky.Sticky;
@@ -185,14 +186,14 @@ public final class Rebalancer {
   }
 
   private void begin(Service service, StoreView view, Instant now) {
-    if (AT_WORK.contains(service.getUpdateStatus().getState())) {
+    if (AT_WORK.contains(service.getUpdateStatus().getState()) || SlotVersions.differ(service)) {
       return;
     }
     Set<String> refused = refusals.getOrDefault(service.getId(), Set.of());
     RebalancePlan plan = RebalancePlan.of(service, view.find(Index.TASK_BY_SERVICE, service.getId()),
         view.all(Table.NODE), drift(service, view), refused::contains);
     for (RebalancePlan.Move move : plan.moves()) {
-      if (!work.inFlight(Slot.of(move.old()))) {
+      if (!work.inFlight(Slot.of(move.old())) && move.old().getTaskSet() == service.getRollout().getServingSet()) {
         begin(service, move, view, now);
       }
     }

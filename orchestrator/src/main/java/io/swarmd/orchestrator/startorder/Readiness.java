@@ -7,6 +7,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.startorder.StartOrder.Condition;
@@ -62,7 +63,8 @@ public final class Readiness {
       this.mode = ServiceMode.of(service);
       TaskDrift drift = new TaskDrift(service, id -> view.get(Table.NODE, id));
       this.tasks = view.find(Index.TASK_BY_SERVICE, service.getId()).stream().filter(task -> mode.job()
-          ? task.getJobIteration().equals(service.getJobStatus().getJobIteration()) : !drift.dirty(task)).toList();
+          ? task.getJobIteration().equals(service.getJobStatus().getJobIteration())
+          : !drift.dirty(task) && TaskRole.of(service, task).getsTraffic()).toList();
     }
 
     Optional<String> lacks(Dependency dependency, String name) {

@@ -4,6 +4,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.drift.TaskDrift;
+import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.restart.DelayedStart;
@@ -92,7 +93,8 @@ public final class SlotUpdate {
       case UpdateStep.Nothing nothing -> supervisor.finish(update, slot);
       case UpdateStep.Keep keep -> keep(update, slot, keep, view, now);
       case UpdateStep.Hold hold -> hold(update, service, slot, hold, now);
-      case UpdateStep.Replace replace -> replace(update, service, slot, replace.old(), view, now);
+      case UpdateStep.Replace replace ->
+          replace(update, service, SlotVersions.of(service, updatable.getFirst()), slot, replace.old(), view, now);
     }
   }
 
@@ -125,12 +127,13 @@ public final class SlotUpdate {
         launched(update, slot, task, hold.others(), stopping, beside, committed, decided, now));
   }
 
-  private void replace(RollingUpdate update, Service service, Slot slot, List<Task> old, StoreView view,
+  /** @param version what the slot is to run */
+  private void replace(RollingUpdate update, Service service, Service version, Slot slot, List<Task> old, StoreView view,
       Instant decided) {
     // If it need not wait, it is created with the desired state RUNNING. A Docker Engine restarts the preparation when the task
     // changes meanwhile.
     TaskState desired = update.startsFirst() ? TaskState.RUNNING : TaskState.READY;
-    Task task = maker.make(maker.template(service, view, decided), slot, desired);
+    Task task = maker.make(maker.template(version, view, decided), slot, desired);
     List<Unit.Write> writes = new ArrayList<>();
     writes.add(Writes.asksTheSame(service));
     writes.add(Writes.heldBy(slot, old));

@@ -12,8 +12,7 @@ import java.util.Optional;
 /** A change of the service's update status (orchestration sheet, 10.4 and section 11). */
 sealed interface StatusChange {
 
-  String FAILURE = " due to failure or early termination of task ";
-  int LONGEST_REASON = 1_000;
+  String DUE_TO = " due to ";
 
   /** The update found outdated slots. This is written only if the service has no update status yet. */
   record Begin(Instant at) implements StatusChange {}
@@ -29,6 +28,10 @@ sealed interface StatusChange {
 
   /** Returns the changed service, or empty if the change does not apply to its current status. */
   default Optional<Service> applyTo(Service service) {
+    if (service.getRollout().hasTrial()) {
+      // The loop that leads the trial writes the status.
+      return Optional.empty();
+    }
     UpdateState state = service.hasUpdateStatus() ? service.getUpdateStatus().getState() : UpdateState.UNKNOWN;
     return switch (this) {
       case Begin begin -> service.hasUpdateStatus() ? Optional.empty()
@@ -58,13 +61,7 @@ sealed interface StatusChange {
   }
 
   private static Service rolledBack(Service service, Task failed) {
-    Service.Builder back = failed(service, UpdateState.ROLLBACK_STARTED, "update rolled back", failed).toBuilder()
-        .setSpec(SpecChange.back(service)).clearSpecVersion()
-        .clearPreviousSpec().clearPreviousSpecVersion();
-    if (service.hasPreviousSpecVersion()) {
-      back.setSpecVersion(service.getPreviousSpecVersion());
-    }
-    return back.build();
+    return failed(SpecChange.takenBack(service).build(), UpdateState.ROLLBACK_STARTED, "update rolled back", failed);
   }
 
   private static Service completed(Service service, UpdateState state, String message, Instant at) {
@@ -74,22 +71,13 @@ sealed interface StatusChange {
 
   private static Service failed(Service service, UpdateState state, String what, Task task) {
     return with(service, service.getUpdateStatus().toBuilder().setState(state)
-        .setMessage(what + FAILURE + task.getId() + ": " + reason(task)));
-  }
-
-  /** The error that the node reported. It is copied because the task is deleted at some time, while the status stays. */
-  private static String reason(Task task) {
-    String error = task.getStatus().getErr().replaceFirst("^task: ", "");
-    if (error.isEmpty()) {
-      return "it ended with state " + task.getStatus().getState();
-    }
-    return error.length() <= LONGEST_REASON ? error : error.substring(0, LONGEST_REASON) + "...";
+        .setMessage(what + DUE_TO + TaskEnd.describe(task)));
   }
 
   /** The reason for an automatic rollback stays in the message. */
   private static String afterRollback(Service service) {
     String why = service.getUpdateStatus().getMessage();
-    return why.contains(FAILURE) ? "rollback completed; " + why : "rollback completed";
+    return why.contains(DUE_TO) ? "rollback completed; " + why : "rollback completed";
   }
 
   private static Service with(Service service, UpdateStatus.Builder status) {

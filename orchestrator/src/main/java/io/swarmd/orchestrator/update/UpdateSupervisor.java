@@ -1,20 +1,16 @@
 package io.swarmd.orchestrator.update;
 
-import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.TaskStatus;
 import io.swarmd.api.UpdateConfig.FailureAction;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.model.drift.TaskDrift;
-import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.time.WireTime;
-import io.swarmd.orchestrator.enforcer.Rejection;
 import io.swarmd.orchestrator.slot.Slots;
 import io.swarmd.orchestrator.startorder.Followers;
 import io.swarmd.orchestrator.update.RollingUpdate.Stage;
@@ -63,6 +59,10 @@ public final class UpdateSupervisor {
    */
   public void show(Service service, SequencedMap<Slot, List<Task>> slots, TaskDrift drift, Instant now) {
     String id = service.getId();
+    if (!service.getRollout().getTrial().getFailure().isEmpty()) {
+      forget(id);
+      return;
+    }
     RollingUpdate running = updates.get(id);
     List<Slot> dirty = slots.entrySet().stream()
         .filter(entry -> drift.dirty(entry.getValue())).map(Map.Entry::getKey).toList();
@@ -75,7 +75,8 @@ public final class UpdateSupervisor {
     }
     forget(id);
     UpdateState state = service.getUpdateStatus().getState();
-    if (state == UpdateState.PAUSED || state == UpdateState.ROLLBACK_PAUSED) {
+    // A trial is paused while it waits, but may get other canaries meanwhile.
+    if (state == UpdateState.PAUSED && !service.getRollout().hasTrial() || state == UpdateState.ROLLBACK_PAUSED) {
       return;
     }
     if (dirty.isEmpty()) {
@@ -221,7 +222,7 @@ public final class UpdateSupervisor {
     }
     if (ended) {
       tasks.remove(task.getId());
-      if (hasDoneItsWork(task)) {
+      if (TaskEnd.hasDoneItsWork(task)) {
         update.tally().forget(task.getId());
       } else {
         countEnd(update, task, now);
@@ -235,11 +236,6 @@ public final class UpdateSupervisor {
       cameUp(update, slot, task, now);
     }
     return Optional.empty();
-  }
-
-  /** Whether the task ended well, and its policy wants no further run. */
-  private static boolean hasDoneItsWork(Task task) {
-    return TaskStates.completed(task) && RestartRule.of(task.getSpec()).condition() != RestartCondition.ANY;
   }
 
   /** A task of the update has to stop, for example because its node is lost. The update continues with its replacement. */
@@ -406,29 +402,6 @@ public final class UpdateSupervisor {
           work.want(whole, Reason.STATUS);
         }
       });
-    }
-  }
-
-  /** Decides whether a task of an update failed because of the new version (orchestration sheet, 10.3). */
-  private static final class TaskEnd {
-
-    /** The error of a Docker Engine when a task changes while the Engine prepares it. */
-    private static final String INTERRUPTED = "node is missing network attachments";
-
-    private TaskEnd() {}
-
-    /**
-     * Whether the task ended because of what it runs. Tasks also end when their node is lost or managers stop them, which is no
-     * failure of the new version.
-     */
-    static boolean isFaultOfVersion(Task task) {
-      return TaskStates.wanted(task) && !lostWithNode(task.getStatus()) && !Rejection.isOf(task)
-          && !task.getStatus().getErr().contains(INTERRUPTED);
-    }
-
-    /** Nodes report SHUTDOWN for a task that should run only when they leave the swarm. */
-    private static boolean lostWithNode(TaskStatus status) {
-      return status.getState() == TaskState.ORPHANED || status.getState() == TaskState.SHUTDOWN || status.getNodeWasAway();
     }
   }
 

@@ -77,7 +77,8 @@ public final class Writes {
     Service one = PresentService.of(before);
     Service other = PresentService.of(after);
     return one.getWaitsForOthers() == other.getWaitsForOthers() && one.getSpecVersion().equals(other.getSpecVersion()) && one.getSpec().equals(other.getSpec())
-        && one.getJobStatus().getJobIteration().equals(other.getJobStatus().getJobIteration());
+        && one.getJobStatus().getJobIteration().equals(other.getJobStatus().getJobIteration())
+        && one.getRollout().equals(other.getRollout());
   }
 
   /** Keeps the version of the service that a change of its spec ends. They belong into the unit of the change. */

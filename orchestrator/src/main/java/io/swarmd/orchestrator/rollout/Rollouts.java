@@ -1,0 +1,237 @@
+package io.swarmd.orchestrator.rollout;
+
+import io.swarmd.api.Node;
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.UpdateStatus;
+import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.api.v1.Rollout;
+import io.swarmd.model.rollout.RequestCounts;
+import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.rollout.SlotVersions;
+import io.swarmd.model.rollout.TaskRole;
+import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.model.update.CarefulChange;
+import io.swarmd.model.update.SpecChange;
+import io.swarmd.orchestrator.update.TaskEnd;
+import io.swarmd.orchestrator.work.Writes;
+import io.swarmd.store.Change;
+import io.swarmd.store.Index;
+import io.swarmd.store.Interest;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.Unit;
+import io.swarmd.store.control.Reconciler;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Leads the trials of new versions (orchestration sheet, 23.4): chooses canaries, writes the update status, promotes by time, rolls
+ * back after a failure, and ends old sets. The orchestrator makes the tasks. The keys are ids of services.
+ *
+ * <p>Waiting times are kept in memory alone. Loops start again when the clock is set, so that never shortens one.
+ */
+public final class Rollouts extends Reconciler<String> {
+
+  /** Tasks of a service often change together. They are looked at together. */
+  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration BETWEEN_READINGS = Duration.ofSeconds(5);
+  /** The first counters of a task take a while, so the status does not mention them before. */
+  private static final Duration FIRST_COUNTERS = Duration.ofSeconds(30);
+
+  private final RequestCounts counts;
+  /** The services that have a trial or keep an old set. */
+  private final Map<String, Watch> watches = new TreeMap<>();
+
+  /** What this leader has seen of one trial, or of one kept set. */
+  private static final class Watch {
+
+    private final List<Long> of;
+    private final ErrorShare errors = new ErrorShare();
+    /** Since when all tasks on trial run, or the set is kept. */
+    private Optional<Instant> since = Optional.empty();
+    private Instant nextReading = Instant.MIN;
+    private Optional<String> failure = Optional.empty();
+
+    Watch(List<Long> of) {
+      this.of = of;
+    }
+
+    Instant since(Instant now) {
+      since = since.or(() -> Optional.of(now));
+      return since.get();
+    }
+  }
+
+  public Rollouts(RequestCounts counts) {
+    this.counts = counts;
+  }
+
+  @Override
+  public String name() {
+    return "rollouts";
+  }
+
+  @Override
+  public Interest interest() {
+    return Interest.in(Table.SERVICE, Table.TASK, Table.NODE).lookingUp(Table.RESOURCE, Table.EXTENSION);
+  }
+
+  @Override
+  protected void restart(StoreView view, Instant now) {
+    watches.clear();
+    view.all(Table.SERVICE).forEach(this::take);
+    watches.keySet().forEach(id -> view.find(Index.TASK_BY_SERVICE, id).forEach(task -> noteFailure(task, view)));
+  }
+
+  private void take(Service service) {
+    if (!SlotVersions.differ(service)) {
+      watches.remove(service.getId());
+      return;
+    }
+    Rollout rollout = service.getRollout();
+    // A failed trial that users promote all the same is watched anew.
+    List<Long> of = List.of(rollout.getTrial().getVersion(), rollout.getNextSet(), rollout.getServingSet(),
+        (long) rollout.getTrial().getFailure().length());
+    watches.compute(service.getId(), (id, known) -> known != null && known.of.equals(of) ? known : new Watch(of));
+    look(service.getId());
+  }
+
+  @Override
+  protected void changed(Change<?> change, StoreView after, Instant now) {
+    switch (change.object()) {
+      case Service service when change instanceof Change.Deleted<?> -> watches.remove(service.getId());
+      case Service service -> take(service);
+      case Task task when watches.containsKey(task.getServiceId()) -> {
+        noteFailure(task, after);
+        lookAt(task.getServiceId(), now.plus(PAUSE));
+      }
+      case Node node -> watches.keySet().forEach(id -> lookAt(id, now.plus(PAUSE)));
+      default -> { }
+    }
+  }
+
+  /** Only the change shows a failure: soon the task is replaced, and looks like one that managers stopped. */
+  private void noteFailure(Task task, StoreView view) {
+    Watch watch = watches.get(task.getServiceId());
+    if (watch.failure.isEmpty() && TaskEnd.hasFailed(task, view)
+        && view.get(Table.SERVICE, task.getServiceId()).filter(service -> TaskRole.of(service, task).isOnTrial()).isPresent()) {
+      watch.failure = Optional.of(TaskEnd.describe(task));
+      look(task.getServiceId());
+    }
+  }
+
+  @Override
+  protected void reconcile(String serviceId, StoreView view, Instant now) {
+    Watch watch = watches.get(serviceId);
+    Optional<Service> found = view.get(Table.SERVICE, serviceId).filter(SlotVersions::differ);
+    if (watch == null || found.isEmpty()) {
+      return;
+    }
+    Service service = found.get();
+    boolean hasTrial = service.getRollout().hasTrial();
+    Service next = RolloutPolicy.of(service.getSpec())
+        .map(policy -> hasTrial ? tried(service, policy, watch, view, now) : kept(service, policy, watch, now))
+        .orElseGet(() -> CarefulChange.ended(service.toBuilder())).build();
+    if (!next.equals(service)) {
+      List<Unit.Write> writes = new ArrayList<>(List.of(new Unit.Update<>(Table.SERVICE, next)));
+      if (!next.getSpec().equals(service.getSpec())) {
+        writes.addAll(Writes.history(service, next, view, now));
+      }
+      write(serviceId, new Unit(serviceId, writes));
+    }
+  }
+
+  private Service.Builder kept(Service service, RolloutPolicy policy, Watch watch, Instant now) {
+    return isOver(service.getId(), watch.since(now).plus(policy.keepOld()), now) ? CarefulChange.ended(service.toBuilder())
+        : service.toBuilder();
+  }
+
+  /** If not, the service is looked at again at that time. */
+  private boolean isOver(String serviceId, Instant end, Instant now) {
+    if (now.isBefore(end)) {
+      lookAt(serviceId, end);
+    }
+    return !now.isBefore(end);
+  }
+
+  private Service.Builder tried(Service service, RolloutPolicy policy, Watch watch, StoreView view, Instant now) {
+    Rollout.Trial trial = service.getRollout().getTrial();
+    if (!trial.getFailure().isEmpty()) {
+      return failed(service, trial.getFailure(), policy, now);
+    }
+    TrialSlots slots = TrialSlots.of(service, policy, view);
+    boolean runs = slots.areUp() && slots.wanted() > 0;
+    if (runs && policy.errors().isPresent()) {
+      readErrors(service, slots, watch, now);
+    }
+    if (watch.failure.isPresent()) {
+      return failed(service, watch.failure.get(), policy, now);
+    }
+    Service.Builder next = service.toBuilder();
+    next.getRolloutBuilder().setTrial(slots.trial());
+    if (trial.getPromote() && slots.areUp()) {
+      return CarefulChange.promoted(next, policy);
+    }
+    if (runs) {
+      return waiting(next, slots.text(policy), policy, watch, now);
+    }
+    watch.since = Optional.empty();
+    UpdateState state = service.getUpdateStatus().getState();
+    if (state == UpdateState.ROLLBACK_STARTED) {
+      return next;
+    }
+    boolean waits = state == UpdateState.PAUSED || slots.areUp();
+    return saying(next, waits ? UpdateState.PAUSED : UpdateState.UPDATING, waits ? slots.text(policy)
+        : policy.blueGreen() ? "the next set of tasks starts" : "the canaries start", now);
+  }
+
+  private void readErrors(Service service, TrialSlots slots, Watch watch, Instant now) {
+    if (!now.isBefore(watch.nextReading)) {
+      watch.errors.read(slots.onTrial(), slots.others(), counts);
+      watch.failure = watch.failure.or(watch.errors::failure);
+      watch.nextReading = now.plus(BETWEEN_READINGS);
+    }
+    lookAt(service.getId(), watch.nextReading);
+  }
+
+  /** All tasks on trial run. */
+  private Service.Builder waiting(Service.Builder service, String text, RolloutPolicy policy, Watch watch, Instant now) {
+    Instant since = watch.since(now);
+    boolean due = policy.promoteAfter().filter(time -> isOver(service.getId(), since.plus(time), now)).isPresent();
+    Optional<String> doubt = policy.errors().flatMap(asked -> watch.errors.doubt());
+    if (due && doubt.isEmpty()) {
+      return CarefulChange.promoted(service, policy);
+    }
+    String why = doubt.filter(it -> due || !now.isBefore(since.plus(FIRST_COUNTERS)))
+        .map(it -> (policy.promoteAfter().isPresent() ? "; time does not promote it, as " : "; ") + it).orElse("");
+    return saying(service, UpdateState.PAUSED, text + why, now);
+  }
+
+  private static Service.Builder failed(Service service, String why, RolloutPolicy policy, Instant now) {
+    if (!policy.pausesOnFailure()) {
+      return saying(SpecChange.takenBack(service), UpdateState.ROLLBACK_STARTED, "update rolled back due to " + why, now);
+    }
+    Service.Builder paused = service.toBuilder();
+    paused.getRolloutBuilder().getTrialBuilder().setFailure(why).clearPromote();
+    return saying(paused, UpdateState.PAUSED, "update paused due to " + why, now);
+  }
+
+  /** The status of a stopped service says that it is stopped. */
+  private static Service.Builder saying(Service.Builder service, UpdateState state, String message, Instant now) {
+    if (PresentService.isStopped(service.getSpec())) {
+      return service;
+    }
+    UpdateStatus.Builder status = service.getUpdateStatusBuilder().setState(state).setMessage(message);
+    if (!status.hasStartedAt()) {
+      status.setStartedAt(WireTime.timestamp(now));
+    }
+    return service;
+  }
+}

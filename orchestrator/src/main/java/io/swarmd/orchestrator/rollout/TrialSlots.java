@@ -1,0 +1,105 @@
+package io.swarmd.orchestrator.rollout;
+
+import io.swarmd.api.Node;
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.Rollout;
+import io.swarmd.model.constraint.ServiceConstraints;
+import io.swarmd.model.drift.TaskDrift;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.rollout.RolloutText;
+import io.swarmd.model.rollout.SlotVersions;
+import io.swarmd.model.rollout.TaskRole;
+import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.task.Slot;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.orchestrator.slot.Slots;
+import io.swarmd.orchestrator.update.TaskEnd;
+import io.swarmd.store.Index;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The slots that are to run the version on trial, and how many of them do. Pure.
+ *
+ * @param trial with the canaries that it should have
+ * @param all how many slots get traffic
+ * @param wanted how many slots are on trial
+ * @param up how many of these run the new version, or have run it to its end
+ * @param onTrial the running tasks of these slots
+ * @param others the running tasks that have the promoted version and get traffic
+ */
+record TrialSlots(Rollout.Trial trial, long all, long wanted, long up, List<Task> onTrial, List<Task> others) {
+
+  static TrialSlots of(Service stored, RolloutPolicy policy, StoreView view) {
+    Service present = PresentService.of(stored);
+    List<Task> tasks = view.find(Index.TASK_BY_SERVICE, stored.getId()).stream()
+        .filter(task -> !TaskStates.leaving(task) && !task.hasJobIteration()).toList();
+    boolean global = ServiceMode.of(present) == ServiceMode.GLOBAL;
+    List<Node> nodes = global ? nodes(present, view) : List.of();
+    long all = global ? nodes.size() : present.getSpec().getReplicated().getReplicas();
+    Rollout.Trial.Builder trial = stored.getRollout().getTrial().toBuilder();
+    long wanted = all;
+    if (!policy.blueGreen() && all > 0) {
+      trial.setSlots(trial.getSlots() == 0 ? all : trial.getSlots());
+      wanted = policy.canaries().orElseThrow().of(Math.min(all, trial.getSlots()));
+      if (global) {
+        chooseNodes(trial, nodes, wanted);
+      } else {
+        chooseSlots(trial, tasks.stream().filter(task -> task.getTaskSet() == stored.getRollout().getServingSet()), all, wanted);
+      }
+    }
+    Service chosen = present.toBuilder().setRollout(present.getRollout().toBuilder().setTrial(trial)).build();
+    TaskDrift drift = new TaskDrift(chosen, id -> view.get(Table.NODE, id));
+    Predicate<Task> tried = task -> SlotVersions.isNewest(chosen, Slot.of(task), task.getTaskSet());
+    Predicate<Task> runs = task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING
+        && !Slots.lostItsNode(task, view);
+    List<Task> up = tasks.stream().filter(tried.and(runs.or(TaskEnd::hasDoneItsWork)).and(task -> !drift.dirty(task))).toList();
+    return new TrialSlots(trial.build(), all, wanted, Math.min(wanted, up.stream().map(Slot::of).distinct().count()),
+        up.stream().filter(runs).toList(),
+        tasks.stream().filter(tried.negate().and(runs).and(task -> TaskRole.of(chosen, task).getsTraffic())).toList());
+  }
+
+  private static List<Node> nodes(Service service, StoreView view) {
+    ServiceConstraints constraints = ServiceConstraints.of(service.getSpec().getTask());
+    return view.all(Table.NODE).stream().filter(node -> NodeFitness.holdsGlobalTasks(node) && constraints.met(node)).toList();
+  }
+
+  /** A paused node gets no new task. If it is a canary already, it stays one, as it keeps the task it has. */
+  private static void chooseNodes(Rollout.Trial.Builder trial, List<Node> nodes, long count) {
+    Set<String> ids = nodes.stream().map(Node::getId).collect(Collectors.toSet());
+    List<String> chosen = choose(trial.getCanaryNodesList().stream().filter(ids::contains),
+        nodes.stream().filter(node -> !NodeFitness.paused(node)).map(Node::getId).sorted().toList(), count);
+    trial.clearCanaryNodes().addAllCanaryNodes(chosen);
+  }
+
+  /** While slots are still being filled, a canary without a task may get one yet. */
+  private static void chooseSlots(Rollout.Trial.Builder trial, Stream<Task> serving, long replicas, long count) {
+    Set<Long> slots = serving.map(Task::getSlot).collect(Collectors.toCollection(TreeSet::new));
+    List<Long> chosen =
+        choose(trial.getCanarySlotsList().stream().filter(slot -> slots.size() < replicas || slots.contains(slot)), slots, count);
+    trial.clearCanarySlots().addAllCanarySlots(chosen);
+  }
+
+  private static <T extends Comparable<T>> List<T> choose(Stream<T> staying, Collection<T> possible, long count) {
+    return Stream.concat(staying, possible.stream()).distinct().limit(count).sorted().toList();
+  }
+
+  boolean areUp() {
+    return up == wanted;
+  }
+
+  String text(RolloutPolicy policy) {
+    return RolloutText.running(up, all, policy.blueGreen());
+  }
+}

@@ -1,0 +1,55 @@
+package io.swarmd.orchestrator.update;
+
+import io.swarmd.api.RestartPolicy.RestartCondition;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.TaskStatus;
+import io.swarmd.model.restart.RestartRule;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.orchestrator.enforcer.Rejection;
+import io.swarmd.orchestrator.slot.Slots;
+import io.swarmd.store.StoreView;
+
+/** Decides whether a task of an update failed because of the new version (orchestration sheet, 10.3). */
+public final class TaskEnd {
+
+  /** The error of a Docker Engine when a task changes while the Engine prepares it. */
+  private static final String INTERRUPTED = "node is missing network attachments";
+  private static final int LONGEST_REASON = 1_000;
+
+  private TaskEnd() {}
+
+  /** Whether the task has just ended, and that counts against its version. */
+  public static boolean hasFailed(Task task, StoreView view) {
+    return TaskStates.terminal(task) && isFaultOfVersion(task) && !hasDoneItsWork(task) && !Slots.lostItsNode(task, view);
+  }
+
+  /**
+   * Whether the task ended because of what it runs. Tasks also end when their node is lost or managers stop them, which is no
+   * failure of the new version.
+   */
+  static boolean isFaultOfVersion(Task task) {
+    return TaskStates.wanted(task) && !lostWithNode(task.getStatus()) && !Rejection.isOf(task)
+        && !task.getStatus().getErr().contains(INTERRUPTED);
+  }
+
+  /** Nodes report SHUTDOWN for a task that should run only when they leave the swarm. */
+  private static boolean lostWithNode(TaskStatus status) {
+    return status.getState() == TaskState.ORPHANED || status.getState() == TaskState.SHUTDOWN || status.getNodeWasAway();
+  }
+
+  /** Whether the task ended well, and its policy wants no further run. */
+  public static boolean hasDoneItsWork(Task task) {
+    return TaskStates.completed(task) && RestartRule.of(task.getSpec()).condition() != RestartCondition.ANY;
+  }
+
+  /** The failure for an update status. The task's error is copied, as the task is deleted at some time while the status stays. */
+  public static String describe(Task failed) {
+    String error = failed.getStatus().getErr().replaceFirst("^task: ", "");
+    if (error.isEmpty()) {
+      error = "it ended with state " + failed.getStatus().getState();
+    }
+    return "failure or early termination of task " + failed.getId() + ": "
+        + (error.length() <= LONGEST_REASON ? error : error.substring(0, LONGEST_REASON) + "...");
+  }
+}
