@@ -13,12 +13,14 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Metrics;
 import io.swarmd.membership.machine.CoLocatedEngines;
+import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.scaling.TaskUse;
 import io.swarmd.orchestrator.TaskOrchestrator;
 import io.swarmd.orchestrator.dependency.ChangedData;
 import io.swarmd.orchestrator.enforcer.ConstraintEnforcer;
 import io.swarmd.orchestrator.enforcer.VolumeEnforcer;
 import io.swarmd.orchestrator.reaper.TaskReaper;
+import io.swarmd.orchestrator.rollout.Rollouts;
 import io.swarmd.orchestrator.scaling.Scaler;
 import io.swarmd.orchestrator.schedule.ExecJobs;
 import io.swarmd.orchestrator.schedule.Schedules;
@@ -55,10 +57,11 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
    * @param drivers make cluster volumes
    * @param commands runs commands in tasks
    * @param use what tasks use, as their nodes have reported it
+   * @param requests what tasks have counted, for updates that go by their share of errors
    */
   public record Settings(SecureRandom secrets, Duration networkKeyPeriod, CertificateIssuer.Source issuers,
       ExternalAuthorities authorities, AllocatorSettings allocation, DriverControllers drivers, TaskCommands commands,
-      TaskUse use) {}
+      TaskUse use, RequestCounts requests) {}
 
   /**
    * All control loops of the leader. A new one is added here: managers and the simulation run this list.
@@ -79,6 +82,7 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
         new LeaderLoop("tunnels", shared, TunnelAdmissions::new),
         new LeaderLoop("scheduler", shared, Scheduler::new),
         new LeaderLoop("orchestrator", shared, () -> new TaskOrchestrator(own)),
+        new LeaderLoop("rollouts", shared, () -> new Rollouts(settings.requests())),
         new LeaderLoop("reaper", shared, TaskReaper::new),
         new LeaderLoop("schedules", shared, Schedules::new),
         new LeaderLoop("exec-jobs", shared, () -> new ExecJobs(settings.commands())),

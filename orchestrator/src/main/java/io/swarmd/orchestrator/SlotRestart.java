@@ -59,7 +59,8 @@ final class SlotRestart {
   /** While the service waits for others, the version that ran before goes on. */
   private TaskTemplate template(Service service, RestartPlan plan, StoreView view, Instant now) {
     Task last = plan.shutDown().stream().max(TaskTime.FIRST_MADE_FIRST).orElseThrow();
-    return service.getWaitsForOthers() ? TaskTemplate.again(last, now) : maker.template(SlotVersions.of(service, last), view, now);
+    return service.getWaitsForOthers() ? TaskTemplate.again(last, now)
+        : maker.template(SlotVersions.of(service, last), view, now);
   }
 
   private void restarted(Task task, Slot slot, Replacement replacement, Instant decided, StoreView committed) {

@@ -1,5 +1,6 @@
 package io.swarmd.simulation;
 
+import io.swarmd.api.Annotations;
 import io.swarmd.api.EndpointSpec;
 import io.swarmd.api.EndpointSpec.ResolutionMode;
 import io.swarmd.api.PortConfig;
@@ -10,6 +11,7 @@ import io.swarmd.api.TaskSpec;
 import io.swarmd.api.UpdateConfig;
 import io.swarmd.api.UpdateConfig.FailureAction;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
+import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.startorder.StartOrder;
@@ -98,6 +100,28 @@ final class ServiceSpecs {
     option(spec, ServiceOption.UNLABELLED_LAST, 4);
     option(spec, ServiceOption.AVOID, 4);
     startOrder(spec);
+    carefulUpdates(spec);
+  }
+
+  private void carefulUpdates(ServiceSpec.Builder spec) {
+    Annotations.Builder labels = spec.getAnnotationsBuilder();
+    List.of(RolloutPolicy.CANARY, RolloutPolicy.UPDATE, RolloutPolicy.KEEP_OLD, RolloutPolicy.FOR, RolloutPolicy.ON_FAILURE)
+        .forEach(labels::removeLabels);
+    if (ServiceMode.of(spec.build()).job() || random.nextBoolean()) {
+      return;
+    }
+    labels.putLabels(RolloutPolicy.UPDATE, RolloutPolicy.BLUE_GREEN)
+        .putLabels(RolloutPolicy.KEEP_OLD, 20 * random.nextInt(4) + "s");
+    if (random.nextBoolean() || RolloutPolicy.fault(spec.build()).isPresent()) {
+      labels.removeLabels(RolloutPolicy.UPDATE).removeLabels(RolloutPolicy.KEEP_OLD)
+          .putLabels(RolloutPolicy.CANARY, List.of("1", "2", "30%", "50%").get(random.nextInt(4)));
+    }
+    if (random.nextBoolean()) {
+      labels.putLabels(RolloutPolicy.FOR, 1 + random.nextInt(30) + "s");
+    }
+    if (random.nextInt(3) == 0) {
+      labels.putLabels(RolloutPolicy.ON_FAILURE, "pause");
+    }
   }
 
   /** Names services that are mostly there, or were. Some of them never become ready. */

@@ -18,7 +18,9 @@ import io.swarmd.api.UpdateServiceRequest.Rollback;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.controlapi.ControlService;
 import io.swarmd.model.history.ServiceHistory;
+import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.update.SpecChange;
+import io.swarmd.simulation.check.RolloutRules;
 import io.swarmd.simulation.check.WriteRequests;
 import io.swarmd.simulation.cluster.CheckedCluster;
 import io.swarmd.simulation.cluster.SimulatedManager;
@@ -125,7 +127,19 @@ final class Workload {
   private void update(Service service, StoreView view, ControlService control) {
     ServiceSpec changed = sticky.use(specs.change(service.getSpec(), networkIds(view)), 12);
     ServiceSpec spec = random.nextInt(3) == 0 ? configs.use(changed, view) : changed;
-    update(service, spec, UpdateServiceRequest.newBuilder().setSpec(spec), control);
+    if (service.getRollout().hasTrial() && random.nextInt(3) == 0) {
+      promote(service, random.nextInt(4) == 0 ? spec : service.getSpec(), control);
+    } else {
+      update(service, spec, UpdateServiceRequest.newBuilder().setSpec(spec), control);
+    }
+  }
+
+  private void promote(Service service, ServiceSpec spec, ControlService control) {
+    ServiceSpec.Builder asked = spec.toBuilder();
+    asked.getAnnotationsBuilder().putLabels(RolloutRules.PROMOTED_AT, Long.toString(Table.SERVICE.version(service)));
+    ServiceSpec stored = asked.build();
+    asked.getAnnotationsBuilder().putLabels(RolloutPolicy.PROMOTE, "true");
+    update(service, stored, UpdateServiceRequest.newBuilder().setSpec(asked), control);
   }
 
   private void rollBack(Service service, StoreView view, ControlService control) {

@@ -32,8 +32,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Leads the trials of new versions (orchestration sheet, 23.4): chooses canaries, writes the update status, promotes by time, rolls
- * back after a failure, and ends old sets. The orchestrator makes the tasks. The keys are ids of services.
+ * Leads the trials of new versions (orchestration sheet, 23.4): chooses canaries, writes the update status, promotes by time,
+ * rolls back after a failure, and ends old sets. The orchestrator makes the tasks. The keys are ids of services.
  *
  * <p>Waiting times are kept in memory alone. Loops start again when the clock is set, so that never shortens one.
  */

@@ -45,7 +45,7 @@ final class Leadership {
     this.loops = LeaderLoop.all(environment, new SharedLoop(environment, "loops"), group, new LeaderLoop.Settings(
         new Secrets(environment.random()), NetworkKeyRotation.PERIOD, SimulatedIssuer::of,
         ExternalAuthorities.unreachable(), AllocatorSettings.DEFAULTS,
-        drivers.whileLeading(store), this::runCommand, usage));
+        drivers.whileLeading(store), this::runCommand, usage, usage.requests()));
     store.onLeadership(environment.newLoop("leadership"), this::changed);
   }
 

@@ -31,6 +31,7 @@ public final class CommitCheck {
   private final StartOrderRules startOrder;
   private final ConfigRules configs;
   private final VersionRules versions;
+  private final RolloutRules rollouts;
   private final ScheduleRules schedules;
   private final StickyRules sticky;
   private final Violations violations;
@@ -51,6 +52,7 @@ public final class CommitCheck {
     this.tunnels = new TunnelRules(violations);
     this.startOrder = new StartOrderRules(violations);
     this.configs = new ConfigRules(violations);
+    this.rollouts = new RolloutRules(violations);
     this.versions = new VersionRules(violations);
     this.schedules = new ScheduleRules(violations);
     this.sticky = new StickyRules(violations);
@@ -93,6 +95,7 @@ public final class CommitCheck {
       startOrder.check(committed);
       configs.check(committed);
       versions.check(committed);
+      rollouts.check(committed);
       schedules.check(committed);
       checked = committed.version();
       latest = committed.after();
@@ -119,6 +122,7 @@ public final class CommitCheck {
     claims.rebuild(view);
     moves.forget();
     sticky.forget();
+    rollouts.forget(view);
     startOrder.forget(view);
     checked = view.version();
     latest = view;

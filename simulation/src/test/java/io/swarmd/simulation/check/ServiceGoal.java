@@ -9,6 +9,8 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
@@ -74,14 +76,34 @@ final class ServiceGoal {
   }
 
   private Optional<String> status() {
+    if (service.getRollout().hasKept()) {
+      return Optional.of("still keeps its old set");
+    }
+    if (service.getRollout().hasTrial()) {
+      return trial();
+    }
     return UNDER_WAY.contains(state()) && !waits ? Optional.of("is " + state() + " for ever") : Optional.empty();
+  }
+
+  /** A trial rests once it has failed, waits for its user, or lacks a task that cannot come. */
+  private Optional<String> trial() {
+    List<Task> tried = standing.values().stream().flatMap(List::stream)
+        .filter(task -> SlotVersions.isNewest(service, Slot.of(task), task.getTaskSet())).toList();
+    boolean stuck = waits || tried.stream().anyMatch(task -> !TaskStates.wanted(task));
+    boolean byTime = service.getSpec().getAnnotations().containsLabels(RolloutPolicy.FOR) && !tried.isEmpty();
+    return hasFailed() || stuck || state() == UpdateState.PAUSED && !byTime ? Optional.empty()
+        : Optional.of("is on trial for ever: " + state() + " " + service.getUpdateStatus().getMessage());
+  }
+
+  private boolean hasFailed() {
+    return !service.getRollout().getTrial().getFailure().isEmpty();
   }
 
   private Optional<String> slots() {
     if (ServiceMode.of(service) == ServiceMode.GLOBAL) {
       return nodes();
     }
-    long replicas = service.getSpec().getReplicated().getReplicas();
+    long replicas = service.getSpec().getReplicated().getReplicas() * (service.getRollout().getNextSet() == 0 ? 1 : 2);
     return standing.size() == replicas ? Optional.empty()
         : Optional.of("has " + standing.size() + " slots of " + replicas);
   }
@@ -97,7 +119,8 @@ final class ServiceGoal {
   }
 
   private boolean suits(Node node) {
-    return node.getSpec().getAvailability() == Availability.ACTIVE && Placement.meets(service, node);
+    return node.getSpec().getAvailability() == Availability.ACTIVE
+        && Placement.meets(SlotVersions.of(service, Slot.onNode(service.getId(), node.getId()), 0), node);
   }
 
   /** An update that is paused or waits for the new task leaves both tasks in a slot. */
@@ -108,15 +131,15 @@ final class ServiceGoal {
   }
 
   private Optional<String> outdated() {
-    if (PAUSED.contains(state()) || UNDER_WAY.contains(state())) {
+    if (service.getRollout().hasTrial() ? hasFailed() || waits : PAUSED.contains(state()) || UNDER_WAY.contains(state())) {
       return Optional.empty();
     }
     List<Task> outdated = standing.values().stream().flatMap(List::stream)
-        .filter(task -> TaskStates.wanted(task) && dirty(task)).toList();
+        .filter(task -> TaskStates.wanted(task) && dirty(SlotVersions.of(service, task), task)).toList();
     return outdated.isEmpty() ? Optional.empty() : Optional.of("is outdated: " + describe(outdated));
   }
 
-  private boolean dirty(Task task) {
+  private boolean dirty(Service service, Task task) {
     if (task.getSpecVersion().equals(service.getSpecVersion())) {
       return false;
     }

@@ -6,8 +6,10 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateConfig.FailureAction;
 import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.scaling.AskedCount;
 import io.swarmd.model.scaling.Scaling;
+import io.swarmd.model.schedule.PresentService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.SteeringLabels;
 import io.swarmd.model.startorder.StartOrder;
@@ -25,6 +27,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Checks the transitions of update statuses and the state when an update ends (orchestration sheet, 10.4 and 11). */
 final class UpdateRules {
@@ -81,6 +84,10 @@ final class UpdateRules {
     if (asked(before, now)) {
       return;
     }
+    if (Stream.of(before, now).anyMatch(service -> RolloutPolicy.of(service.getSpec()).isPresent())) {
+      careful(change, after);
+      return;
+    }
     if (!legal(before, now)) {
       violations.add("an update went from " + describe(before) + " to " + describe(now));
     }
@@ -106,6 +113,22 @@ final class UpdateRules {
             .setSpec(AskedCount.withCount(before.getSpec(), count)).build());
   }
 
+  /** Trials have other transitions. {@link RolloutRules} checks where they lead. */
+  private void careful(Change.Updated<Service> change, StoreView after) {
+    Service now = change.object();
+    boolean failed = FAILED.contains(state(now)) && now.getUpdateStatus().getMessage().contains(" due to ");
+    if (failed && !change.old().getUpdateStatus().getMessage().contains(" due to ")) {
+      failedByItself(now, after);
+    }
+    if (failed && !now.hasPreviousSpec() && change.old().hasPreviousSpec()) {
+      changedByManagers.accept(change);
+    }
+    if (!PresentService.isStopped(now.getSpec()) && !now.getRollout().hasKept()
+        && (state(now) == UpdateState.COMPLETED || state(now) == UpdateState.ROLLBACK_COMPLETED)) {
+      complete(now, after);
+    }
+  }
+
   /** Whether a user requested the update or rollback, which is always allowed. */
   private static boolean asked(Service before, Service now) {
     boolean onlySteered = !now.getSpec().equals(before.getSpec())
@@ -117,7 +140,7 @@ final class UpdateRules {
   }
 
   /** Whether it is restarted as one that it depends on was updated. */
-  private static boolean follows(Service before, Service now) {
+  static boolean follows(Service before, Service now) {
     ServiceSpec.Builder restarted = before.getSpec().toBuilder();
     restarted.getTaskBuilder().setForceUpdate(before.getSpec().getTask().getForceUpdate() + 1);
     return StartOrder.of(now.getSpec().getAnnotations()).stream().anyMatch(StartOrder.Dependency::restart)

@@ -148,7 +148,7 @@ final class ManagerParts implements AutoCloseable {
     List<Leadership.Part> parts = new ArrayList<>();
     LeaderLoop.Settings settings = new LeaderLoop.Settings(
         new SecureRandom(), KEY_PERIOD, CertificateIssuer.Source.KEY, externals, self.allocation(),
-        drivers.whileLeading(store), commands, usage);
+        drivers.whileLeading(store), commands, usage, usage.requests());
     for (LeaderLoop loop : LeaderLoop.all(environment, together, group, settings)) {
       parts.add(new Leadership.Part(loop.name(), term -> loop.start(store, term, metrics)::run));
     }
