@@ -78,6 +78,7 @@ public final class TaskOrchestrator implements ControlLoop {
   public List<Unit> start(StoreView snapshot, Instant now) {
     forget();
     new TaskInit(state, rebalancer).takeUp(snapshot, now);
+    snapshot.all(Table.SERVICE).forEach(updates::takeUp);
     return work(snapshot, now);
   }
 

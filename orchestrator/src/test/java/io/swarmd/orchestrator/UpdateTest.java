@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class UpdateTest {
 
@@ -263,6 +265,22 @@ class UpdateTest {
     assertThat(newTasks()).hasSize(3);
     assertThat(state()).isEqualTo(UpdateState.COMPLETED);
     assertThat(rig.service("s").getUpdateStatus().getStartedAt()).isEqualTo(before.getStartedAt());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNewLeaderWatchesTheLastTaskOfAnUpdate(boolean runsAlready) {
+    given(1, updating(UpdateConfig.newBuilder().setFailureAction(FailureAction.ROLLBACK)));
+    newImage();
+    if (runsAlready) {
+      agentsActUntilQuiet(TaskState.RUNNING);
+    }
+
+    rig.start().pass(Duration.ofSeconds(runsAlready ? 4 : 60));
+    assertThat(state()).isEqualTo(UpdateState.UPDATING);
+
+    rig.report(newTasks().getFirst().getId(), TaskState.FAILED).settle();
+    assertThat(state()).isEqualTo(UpdateState.ROLLBACK_STARTED);
   }
 
   @Test

@@ -62,11 +62,16 @@ final class RollingUpdate {
   private Optional<Instant> watchedUntil = Optional.empty();
 
   RollingUpdate(Service service, Collection<Slot> dirty, Instant startedAt) {
+    this(service, dirty, 0, startedAt);
+  }
+
+  /** @param earlier how many slots an earlier leader has updated */
+  RollingUpdate(Service service, Collection<Slot> dirty, int earlier, Instant startedAt) {
     this.spec = service.getSpec();
     this.rule = UpdateRule.of(service);
     this.rollback = ROLLING_BACK.contains(service.getUpdateStatus().getState());
     this.startedAt = startedAt;
-    this.tally = new FailureTally(rule, dirty.size());
+    this.tally = new FailureTally(rule, earlier + dirty.size());
     this.waiting = new ArrayDeque<>(dirty);
   }
 

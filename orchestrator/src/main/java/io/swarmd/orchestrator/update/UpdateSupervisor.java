@@ -11,6 +11,7 @@ import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.model.update.UpdateRule;
 import io.swarmd.orchestrator.slot.Slots;
 import io.swarmd.orchestrator.startorder.Followers;
 import io.swarmd.orchestrator.update.RollingUpdate.Stage;
@@ -24,12 +25,15 @@ import io.swarmd.store.Unit;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -47,9 +51,20 @@ public final class UpdateSupervisor {
   /** When the delays of slots and the monitor times of services end. */
   private final TimedQueue<Slot> ends = new TimedQueue<>();
 
+  /** The services whose update an earlier leader began, until they are first shown. */
+  private final Set<String> inherited = new HashSet<>();
+
   public UpdateSupervisor(Worklist work) {
     this.work = work;
     this.statuses = new UpdateStatuses(work);
+  }
+
+  /** Call this for every service when a leader starts. */
+  public void takeUp(Service service) {
+    UpdateState state = service.getUpdateStatus().getState();
+    if (state == UpdateState.UPDATING || state == UpdateState.ROLLBACK_STARTED) {
+      inherited.add(service.getId());
+    }
   }
 
   /**
@@ -59,6 +74,7 @@ public final class UpdateSupervisor {
    */
   public void show(Service service, SequencedMap<Slot, List<Task>> slots, TaskDrift drift, Instant now) {
     String id = service.getId();
+    boolean isInherited = inherited.remove(id);
     if (!service.getRollout().getTrial().getFailure().isEmpty()) {
       forget(id);
       return;
@@ -79,6 +95,11 @@ public final class UpdateSupervisor {
     if (state == UpdateState.PAUSED && !service.getRollout().hasTrial() || state == UpdateState.ROLLBACK_PAUSED) {
       return;
     }
+    List<Task> earlier = isInherited ? madeEarlier(service, slots.values(), drift) : List.of();
+    if (!earlier.isEmpty()) {
+      goOn(service, earlier, dirty, now);
+      return;
+    }
     if (dirty.isEmpty()) {
       if (state == UpdateState.UPDATING || state == UpdateState.ROLLBACK_STARTED) {
         statuses.want(service, new StatusChange.Complete(now));
@@ -86,6 +107,37 @@ public final class UpdateSupervisor {
       return;
     }
     begin(service, new RollingUpdate(service, dirty, now));
+  }
+
+  /** The tasks that the update made under an earlier leader, if their failures count. */
+  private static List<Task> madeEarlier(Service service, Collection<List<Task>> slots, TaskDrift drift) {
+    if (!service.hasUpdateStatus() || UpdateRule.of(service).watch().isZero()) {
+      return List.of();
+    }
+    Instant start = WireTime.instant(service.getUpdateStatus().getStartedAt());
+    return slots.stream().filter(slot -> !drift.dirty(slot)).flatMap(List::stream)
+        .filter(task -> TaskStates.wanted(task) && !TaskStates.terminal(task) && !task.getWaitsForOthers())
+        .filter(task -> !TaskTime.made(task).isBefore(start)).toList();
+  }
+
+  /** Monitors these tasks anew. Otherwise a change of the leader would let a broken version pass. */
+  private void goOn(Service service, List<Task> earlier, List<Slot> dirty, Instant now) {
+    RollingUpdate update = new RollingUpdate(service, dirty, earlier.size(), now);
+    updates.put(service.getId(), update);
+    for (Task task : earlier) {
+      made(update, Slot.of(task), new Stage.Awaiting(task.getId(), true));
+      if (TaskStates.observed(task) == TaskState.RUNNING_VALUE) {
+        update.tally().started(task.getId(), now);
+      }
+      if (TaskStates.observed(task) == TaskState.RUNNING_VALUE || refused(task)) {
+        update.done(Slot.of(task));
+      }
+    }
+    takeTurns(update);
+    if (update.exhausted()) {
+      update.check();
+      resume(service, update, dirty, now);
+    }
   }
 
   private void begin(Service service, RollingUpdate update) {
