@@ -103,6 +103,38 @@ final class ServiceSpecs {
     carefulUpdates(spec);
   }
 
+  /** A service that fits everywhere, so that its trials get far. */
+  ServiceSpec createCareful(String name) {
+    ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+    spec.getAnnotationsBuilder().setName(name);
+    tasks.image(spec.getTaskBuilder());
+    tasks.restarts(spec.getTaskBuilder());
+    if (random.nextInt(4) == 0) {
+      spec.getGlobalBuilder();
+    } else {
+      spec.getReplicatedBuilder().setReplicas(1 + random.nextInt(REPLICAS));
+    }
+    option(spec, ServiceOption.REBALANCE, 3);
+    updates(spec);
+    while (RolloutPolicy.of(spec.build()).isEmpty()) {
+      carefulUpdates(spec);
+    }
+    return spec.build();
+  }
+
+  ServiceSpec changeCareful(ServiceSpec before) {
+    ServiceSpec.Builder spec = before.toBuilder();
+    switch (random.nextInt(12)) {
+      case 0, 1, 2 -> rescale(spec);
+      case 3 -> carefulUpdates(spec);
+      case 4 -> endpoint(spec);
+      case 5 -> tasks.placement(spec.getTaskBuilder());
+      case 6 -> { }
+      default -> tasks.image(spec.getTaskBuilder());
+    }
+    return spec.build();
+  }
+
   private void carefulUpdates(ServiceSpec.Builder spec) {
     Annotations.Builder labels = spec.getAnnotationsBuilder();
     List.of(RolloutPolicy.CANARY, RolloutPolicy.UPDATE, RolloutPolicy.KEEP_OLD, RolloutPolicy.FOR, RolloutPolicy.ON_FAILURE)

@@ -57,10 +57,13 @@ public final class Simulation {
   private final CheckedCluster cluster;
   private final Workload workload;
   private final Chaos chaos;
+  /** Whether users only change services with careful updates. Trials seldom get far among all other requests. */
+  private final boolean careful;
 
   private Simulation(long seed) {
     environment = new SimulatedEnvironment(seed);
     random = new Random(seed);
+    careful = seed % 5 == 0 || Boolean.getBoolean("simulation.careful");
     cluster = new CheckedCluster(
         environment, 1 + random.nextInt(WORKERS), random.nextInt(3) == 0 ? LogFaults.NONE : LogFaults.WILD);
     workload = new Workload(cluster, random);
@@ -88,6 +91,8 @@ public final class Simulation {
     for (int step = 0; step < steps; step++) {
       if (random.nextInt(calmness) == 0) {
         chaos.act();
+      } else if (careful) {
+        workload.actCarefully();
       } else {
         workload.act();
       }

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs the simulation by seed. {@code -Dsimulation.seed=7} runs a single seed, {@code -Dsimulation.seeds=50} the first fifty;
- * {@code -Dsimulation.trace=true} prints every committed change.
+ * {@code -Dsimulation.trace=true} prints every committed change. With {@code -Dsimulation.careful=true} all seeds are about
+ * canaries and blue-green, not only every fifth.
  */
 class SimulationTest {
 

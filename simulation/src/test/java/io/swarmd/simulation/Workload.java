@@ -90,6 +90,30 @@ final class Workload {
     });
   }
 
+  /** Sends a random request about two services with canaries or blue-green, or about a node. */
+  void actCarefully() {
+    any(cluster.managers().stream().filter(SimulatedManager::leads).toList()).ifPresent(leader -> {
+      StoreView view = leader.store().orElseThrow().view();
+      ControlService control = leader.control().orElseThrow();
+      if (view.all(Table.SERVICE).size() < 2) {
+        create(specs.createCareful("service-" + named++), control);
+        return;
+      }
+      Service service = any(view.all(Table.SERVICE)).orElseThrow();
+      switch (random.nextInt(12)) {
+        case 0 -> rollBack(service, view, control);
+        case 1, 2 -> promote(service, service.getSpec(), control);
+        case 3 -> addNode(leader);
+        case 4 -> any(view.all(Table.NODE)).ifPresent(node -> setNode(node, availability(), zone(), control));
+        case 5, 6 -> { }
+        default -> {
+          ServiceSpec spec = specs.changeCareful(service.getSpec());
+          update(service, spec, UpdateServiceRequest.newBuilder().setSpec(spec), control);
+        }
+      }
+    });
+  }
+
   private void unusual(SimulatedManager leader) {
     if (random.nextInt(3) == 0) {
       cluster.rotateRoot(leader);
@@ -117,9 +141,11 @@ final class Workload {
     if (view.all(Table.SERVICE).size() >= SERVICES) {
       return;
     }
-    String name = "service-" + named++;
-    ServiceSpec spec = configs.use(sticky.use(specs.create(name, networkIds(view)), 2), view);
-    WriteRequests<ServiceSpec>.Ask ask = services.ask(name, 0, Optional.of(spec));
+    create(configs.use(sticky.use(specs.create("service-" + named++, networkIds(view)), 2), view), control);
+  }
+
+  private void create(ServiceSpec spec, ControlService control) {
+    WriteRequests<ServiceSpec>.Ask ask = services.ask(spec.getAnnotations().getName(), 0, Optional.of(spec));
     control.createService(CreateServiceRequest.newBuilder().setSpec(spec).build(),
         answers.then(response -> ask.acknowledged(Table.SERVICE.version(response.getService()))));
   }
