@@ -8,6 +8,7 @@ import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.rollout.TaskRole;
+import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.global.GlobalPlan;
@@ -62,7 +63,9 @@ public final class SetPlans {
     long replicas = service.getSpec().getReplicated().getReplicas();
     Rollout rollout = service.getRollout();
     ReplicatedPlan usual = planner.of(replicas, tasks);
-    if (rollout.getTrial().getCanarySlotsCount() == 0 || usual.remove().isEmpty() || !usual.create().isEmpty()) {
+    // The numbers of sticky slots stand for data, so they alone decide which stay.
+    if (rollout.getTrial().getCanarySlotsCount() == 0 || usual.remove().isEmpty() || !usual.create().isEmpty()
+        || Sticky.isOn(service.getSpec())) {
       return usual;
     }
     Map<Boolean, List<Task>> canary =
