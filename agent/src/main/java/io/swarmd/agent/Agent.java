@@ -29,6 +29,7 @@ import io.swarmd.csi.NodeStorage;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.node.DiskLabels;
+import io.swarmd.model.resource.GenericResources;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -251,7 +252,8 @@ public final class Agent implements AutoCloseable {
       NodeDescription.Builder full = described.toBuilder().setTlsInfo(settings.tlsInfo().get())
           .setCanManage(true).addAllCsiInfo(offer.volumes()).addAllCsiControllers(offer.controllers());
       settings.hostname().ifPresent(full::setHostname);
-      full.getResourcesBuilder().addAllGeneric(settings.genericResources());
+      full.getResourcesBuilder().clearGeneric()
+          .addAllGeneric(GenericResources.overridden(described.getResources().getGenericList(), settings.genericResources()));
       space.addTo(full);
       return full.build();
     });

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * Configuration of an agent.
  *
  * @param hostname replaces the machine's own host name
- * @param genericResources reported in addition to those of the executor
+ * @param genericResources reported with those of the executor, whose kinds they replace
  * @param tlsInfo returns the node's current trust root and issuer; called from any thread
  * @param joining whether the node was given an address to join. A TLS handshake that fails before the first session then ends the
  *     agent, because a wrong certificate or cluster does not fix itself.
@@ -52,8 +52,6 @@ public record AgentSettings(
     return new AgentSettings(hostname, genericResources, tlsInfo, joining, given, retryPause);
   }
 
-  /** @deprecated use the constructor */
-  @Deprecated
   public AgentSettings withGenericResources(List<GenericResource> resources) {
     return new AgentSettings(hostname, List.copyOf(resources), tlsInfo, joining, times, retryPause);
   }

@@ -2,16 +2,21 @@ package io.swarmd.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.swarmd.agent.engine.Engine;
 import io.swarmd.agent.engine.EngineImage;
 import io.swarmd.agent.engine.Folder;
 import io.swarmd.agent.engine.Lan;
+import io.swarmd.agent.exec.DeviceFiles;
+import io.swarmd.api.Task;
+import io.swarmd.model.container.TaskGpus;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -29,6 +34,9 @@ import org.junit.jupiter.api.Timeout;
 @Needs({Tools.ROOT, "ip", "nsenter", "dockerd", "docker"})
 class ContainerSettingsTest {
 
+  private static final boolean HAS_CDI = System.getenv("OTHER_ENGINE") != null;
+
+  private ToyDevices toys;
   private Folder folder;
   private Lan lan;
   private Engine beside;
@@ -38,7 +46,12 @@ class ContainerSettingsTest {
   void startSwarm() throws IOException {
     folder = Folder.create();
     lan = new Lan(folder.path());
-    beside = engine("able");
+    Path cdi = Files.createDirectories(folder.path().resolve("cdi"));
+    Files.writeString(cdi.resolve("toy.json"), ToyDevices.TOY);
+    beside = HAS_CDI ? engine("able", "--cdi-spec-dir", cdi.toString()) : engine("able");
+    // A folder of devices like /dev/dri, which only this machine sees.
+    beside.machine().run("bash", "-c", "[ ! -d /dev/net ] || { mount -t tmpfs tmpfs /dev/net && mknod /dev/net/toy c 1 5; }")
+        .orFail();
     Path home = folder.path().resolve("manager");
     manager = new Swarmd(beside.machine(), lan.address(beside.machine()), home, "--executor", "docker", "--engine-addr",
         beside.address(), "--data-path-addr", "none", "--listen-engine-api", "unix://" + home.resolve("docker.sock"));
@@ -48,10 +61,11 @@ class ContainerSettingsTest {
     joined.join(manager.docker("swarm", "join-token", "-q", "worker").orFail(), lan.address(joined.machine()), manager.address())
         .orFail();
     manager.swarm().awaitReady("stock");
+    toys = new ToyDevices(manager.swarm(), (container, line) -> beside.in(container, line).orFail());
   }
 
-  private Engine engine(String name) {
-    Engine engine = new Engine(lan.machine(name), folder.path().resolve(name));
+  private Engine engine(String name, String... flags) {
+    Engine engine = new Engine(lan.machine(name), folder.path().resolve(name), Engine.program(flags));
     EngineImage.importInto(engine);
     return engine;
   }
@@ -140,6 +154,44 @@ class ContainerSettingsTest {
     await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(beside.docker("ps", "-aq", "--filter",
         "label=com.docker.swarm.service.name=shop_web").orFail().lines()).isNotEmpty().allSatisfy(container ->
             assertThat(beside.docker("inspect", "-f", "{{.HostConfig.Privileged}}", container).orFail()).isEqualTo("true")));
+  }
+
+  /** The GPUs come while the node runs. */
+  @Test
+  @Tag("looks-after-itself-40")
+  @Tag("looks-after-itself-41")
+  void anEngineWithCdiGivesItsDevices() throws IOException {
+    assumeTrue(HAS_CDI, "needs OTHER_ENGINE with Docker Engine 28.2 or later");
+    toys.checkToy();
+    Path gpus = Files.writeString(folder.path().resolve("cdi/gpus.yaml"), ToyDevices.GPUS);
+    try {
+      toys.checkGpus("able");
+      manager.swarm().remove("chat");
+      toys.create("whole", "swarmd.gpus=all", 1);
+      for (String order : List.of("start-first", "stop-first")) {
+        Task old = manager.swarm().awaitRunning("whole", 1).getFirst();
+        manager.docker("service", "update", "--detach", "--force", "--update-order", order, "whole").orFail();
+        await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(manager.swarm().running("whole")).singleElement()
+            .matches(task -> !task.getId().equals(old.getId())).extracting(TaskGpus::of).isEqualTo(List.of("0", "1")));
+      }
+    } finally {
+      Files.delete(gpus);
+    }
+  }
+
+  @Test
+  @Tag("looks-after-itself-42")
+  @Tag("looks-after-itself-43")
+  @Tag("looks-after-itself-44")
+  void onlyANodeWithTheDeviceGetsTheTask() {
+    assumeTrue(DeviceFiles.areOfTheMachine() && Files.isDirectory(Path.of("/dev/net")), "needs the /dev of a machine");
+    toys.create("has", "swarmd.devices=/dev/net", 2);
+    assertThat(manager.swarm().awaitRunning("has", 2)).map(task -> toys.in(task, ": < /dev/net/toy && ls /dev/net"))
+        .containsOnly("toy");
+    assertThat(manager.docker("service", "create", "--detach", "--no-resolve-image", "--name", "lacks", "--label",
+        "swarmd.devices=/dev/net/other", EngineImage.NAME).text()).contains("no other can (no device /dev/net/other, no swarmd)");
+    await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(manager.docker("service", "ps", "--no-trunc", "lacks").orFail())
+        .contains("no device /dev/net/other: ", "no swarmd: "));
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.scheduler.filter.ReadyFilter;
 import io.swarmd.scheduler.host.Charge;
+import io.swarmd.scheduler.host.GpuChoice;
 import io.swarmd.scheduler.host.Host;
 import io.swarmd.scheduler.host.Hosts;
 import io.swarmd.scheduler.host.RecentFailures;
@@ -405,7 +406,7 @@ public final class Scheduler implements ControlLoop {
       return task.toBuilder()
           .setNodeId(host.id())
           .clearAssignedGenericResources()
-          .addAllAssignedGenericResources(claimed)
+          .addAllAssignedGenericResources(GpuChoice.of(task).addTo(claimed, host))
           .setStatus(TaskStatus.newBuilder().setState(TaskState.ASSIGNED).setMessage(message)
               .setTimestamp(WireTime.timestamp(now)))
           .build();

@@ -28,7 +28,7 @@ class PackagedFilesTest {
   /** Flags that are set for an installed node: docker's commands reach it, and its tasks survive its restart. */
   private static final Set<String> SET = Set.of("--listen-engine-api fd://", "--live-restore");
   private static final Set<String> NOT_FOR_A_FILE = Set.of(
-      "--config-file", "--dry-run", "--help", "--version", "--generic-node-resources", "--listen-debug");
+      "--config-file", "--dry-run", "--help", "--version", "--listen-debug");
   private static final String WRAPPED = "(.{1,116})(?: |$)";
   private static final List<String> HEAD = List.of(
       "# What swarmd is started with: flags as on its command line, one a line. Remove the # before a flag to set it,",

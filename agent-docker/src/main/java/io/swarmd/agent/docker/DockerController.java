@@ -5,6 +5,7 @@ import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.model.Mount;
 import io.swarmd.agent.access.TaskAccess;
 import io.swarmd.agent.docker.access.ContainerAccess;
+import io.swarmd.agent.docker.device.EngineDevices;
 import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.docker.request.HostPorts;
 import io.swarmd.agent.docker.request.TaskContainer;
@@ -48,6 +49,7 @@ final class DockerController implements TaskController {
   private static final Logger log = LoggerFactory.getLogger(DockerController.class);
 
   private final TaskContainer wanted;
+  private final EngineDevices devices;
   private final PayloadTemplates payloads;
   private final Function<String, MountedVolume> volumes;
   private final DockerExecutorContext context;
@@ -65,8 +67,9 @@ final class DockerController implements TaskController {
   private volatile Optional<HealthWatch> health = Optional.empty();
 
   /** @param volumes returns a mounted cluster volume by its id */
-  DockerController(TaskContainer wanted, PayloadTemplates payloads, Function<String, MountedVolume> volumes,
-      DockerExecutorContext context) {
+  DockerController(TaskContainer wanted, EngineDevices devices, PayloadTemplates payloads,
+      Function<String, MountedVolume> volumes, DockerExecutorContext context) {
+    this.devices = devices;
     this.wanted = wanted;
     this.payloads = payloads;
     this.volumes = volumes;
@@ -109,7 +112,7 @@ final class DockerController implements TaskController {
   public CompletableFuture<Void> prepare() {
     return runLocked(() -> {
       requireWanted();
-      new ContainerCreation(wanted, volumes, context, pull).run();
+      new ContainerCreation(wanted, devices, volumes, context, pull).run();
     });
   }
 
@@ -367,8 +370,8 @@ final class DockerController implements TaskController {
   }
 
   /** Creates the container of a task, and before it everything that it needs. Existing objects are not changed. */
-  private record ContainerCreation(
-      TaskContainer wanted, Function<String, MountedVolume> volumes, DockerExecutorContext context, ImagePull pull) {
+  private record ContainerCreation(TaskContainer wanted, EngineDevices devices,
+      Function<String, MountedVolume> volumes, DockerExecutorContext context, ImagePull pull) {
 
     /**
      * Creates the container without starting it; blocks.
@@ -415,7 +418,8 @@ final class DockerController implements TaskController {
       List<Mount> files = wanted.files().isEmpty() ? List.of()
           : context.files().orElseThrow().make(wanted.task().getId(), wanted.files());
       try {
-        ObjectNode request = wanted.request(files, VolumeMounts.of(wanted.task(), volumes));
+        ObjectNode request = wanted.request(files, VolumeMounts.of(wanted.task(), volumes), devices.found());
+        devices.applyCdi(request);
         context.preparedFor(wanted).ifPresent(networks -> networks.prepare(wanted.task()).addTo(request));
         if (context.probing()) {
           ContainerProbe.disablePodmans(context.engine(), request, image.name());

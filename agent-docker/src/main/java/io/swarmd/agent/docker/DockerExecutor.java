@@ -224,7 +224,7 @@ public final class DockerExecutor implements TaskExecutor {
     }
     known.add(task.getId());
     context.plugin().ifPresent(plugin -> plugin.add(wanted.task()));
-    return new DockerController(wanted,
+    return new DockerController(wanted, engineInfo.devices(),
         new PayloadTemplates(wanted.task(), description, dependencies::secret, dependencies::config),
         dependencies::volume, context);
   }

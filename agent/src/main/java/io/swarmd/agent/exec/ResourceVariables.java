@@ -1,10 +1,16 @@
 package io.swarmd.agent.exec;
 
 import io.swarmd.api.GenericResource;
+import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
+import io.swarmd.model.container.ContainerSetting;
+import io.swarmd.model.container.NodeDevices;
+import io.swarmd.model.container.TaskGpus;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Environment variables that name the generic resources assigned to a task (dispatch sheet, 5.1.3). */
 public final class ResourceVariables {
@@ -28,6 +34,21 @@ public final class ResourceVariables {
       }
     }
     return variables;
+  }
+
+  /** The variables by which the libraries of NVIDIA and AMD keep a process to its GPUs (dispatch sheet, 5.10). */
+  public static Map<String, String> ofGpus(Task task, NodeDescription node) {
+    List<String> ids = Stream.concat(TaskGpus.of(task).stream(), ContainerSetting.GPUS.in(task.getServiceAnnotations())
+        .orElse(List.of()).stream().flatMap(request -> request.ids().stream())).distinct().toList();
+    if (ids.isEmpty() || ids.contains("all")) {
+      return Map.of();
+    }
+    String value = String.join(",", ids);
+    // AMD's libraries read CUDA's variable too, and would count within those that their own has left.
+    return NodeDevices.of(node).gpus().stream().anyMatch(gpu -> gpu.vendor().equals(NodeDevices.Gpu.AMD))
+        ? Map.of("ROCR_VISIBLE_DEVICES", value)
+        : new TreeMap<>(
+            Map.of("CUDA_VISIBLE_DEVICES", value, "NVIDIA_VISIBLE_DEVICES", value, "CUDA_DEVICE_ORDER", "PCI_BUS_ID"));
   }
 
   private static void add(Map<String, String> variables, String kind, String value) {

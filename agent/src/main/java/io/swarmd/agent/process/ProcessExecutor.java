@@ -1,5 +1,6 @@
 package io.swarmd.agent.process;
 
+import io.swarmd.agent.exec.DeviceFiles;
 import io.swarmd.agent.exec.FreeSpace;
 import io.swarmd.agent.exec.MachineDescription;
 import io.swarmd.agent.exec.TaskController;
@@ -12,6 +13,7 @@ import io.swarmd.agent.usage.ProcessMeters;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
+import io.swarmd.model.container.NodeDevices;
 import io.swarmd.model.expansion.PayloadTemplates;
 import io.swarmd.model.volume.ClusterMount;
 import java.io.IOException;
@@ -112,9 +114,11 @@ public final class ProcessExecutor implements TaskExecutor {
   private static NodeDescription machine() {
     try {
       int cpus = Runtime.getRuntime().availableProcessors();
-      return MachineDescription.of("process", "process", cpus, ProcessTable.memoryBytes()).toBuilder()
-          .setHostname(MachineDescription.hostname())
-          .build();
+      NodeDescription.Builder node = MachineDescription.of("process", "process", cpus, ProcessTable.memoryBytes()).toBuilder()
+          .setHostname(MachineDescription.hostname());
+      List<String> files = DeviceFiles.in(DeviceFiles.DEV);
+      new NodeDevices(Optional.of(files), Optional.empty(), false, NodeDevices.gpusOfDrivers(files)).addTo(node);
+      return node.build();
     } catch (IOException failure) {
       throw new IllegalStateException("this machine cannot be described: " + failure.getMessage(), failure);
     }

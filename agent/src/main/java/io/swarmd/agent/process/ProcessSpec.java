@@ -75,7 +75,7 @@ record ProcessSpec(
     return new ProcessSpec(
         task,
         List.copyOf(command),
-        environment(task, container),
+        environment(task, container, node),
         container.getDir().isEmpty() ? "/" : container.getDir(),
         Optional.of(container.getUser()).filter(user -> !user.isEmpty()),
         container.getStopSignal().isEmpty() ? Signals.TERM : Signals.number(container.getStopSignal()),
@@ -123,8 +123,9 @@ record ProcessSpec(
     }
   }
 
-  private static Map<String, String> environment(Task task, ContainerSpec container) {
+  private static Map<String, String> environment(Task task, ContainerSpec container, NodeDescription node) {
     Map<String, String> environment = new LinkedHashMap<>(ResourceVariables.environment(task));
+    environment.putAll(ResourceVariables.ofGpus(task, node));
     container.getEnvList().forEach(entry -> put(environment, entry));
     return environment;
   }

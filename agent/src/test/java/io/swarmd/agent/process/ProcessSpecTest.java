@@ -24,8 +24,11 @@ import io.swarmd.api.PortConfig;
 import io.swarmd.api.SecretReference;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
+import io.swarmd.model.container.NodeDevices;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +41,19 @@ class ProcessSpecTest {
 
   private static ProcessSpec spec(Task task) {
     return ProcessSpec.of(task, NODE, Namespaces.NONE, false);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/dev/nvidia0,CUDA_VISIBLE_DEVICES,ROCR_VISIBLE_DEVICES",
+      "/dev/dri/renderD128,ROCR_VISIBLE_DEVICES,CUDA_VISIBLE_DEVICES"})
+  void aProcessIsKeptToItsGpus(String file, String variable, String other) {
+    NodeDescription.Builder node = NODE.toBuilder();
+    new NodeDevices(Optional.empty(), Optional.empty(), false, List.of(new NodeDevices.Gpu("0", file))).addTo(node);
+    Task.Builder task = with(assigned("a"), ContainerSpec.newBuilder().setImage("host").addCommand("true").build()).toBuilder()
+        .addAllAssignedGenericResources(node.getResources().getGenericList());
+    task.getServiceAnnotationsBuilder().putLabels("swarmd.gpus", "1");
+    assertThat(ProcessSpec.of(task.build(), node.build(), Namespaces.NONE, false).environment()).containsEntry(variable, "0")
+        .doesNotContainKey(other);
   }
 
   @Test

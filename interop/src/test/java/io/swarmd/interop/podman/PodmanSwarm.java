@@ -8,6 +8,7 @@ import io.swarmd.agent.engine.Machine;
 import io.swarmd.agent.engine.Output;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.ToyDevices;
 import io.swarmd.interop.stack.MachineSwarm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -62,6 +63,8 @@ final class PodmanSwarm implements AutoCloseable {
     podmans.put(machine.name(), new Podman(machine, directory.resolve("podman")));
     if (machine.name().equals(LINKED)) {
       machine.run("ln", "-s", "/run/podman/podman.sock", "/run/docker.sock").orFail();
+      machine.run("bash", "-c", "mkdir /run/cdi && echo \"$0\" > /run/cdi/toy.json && echo \"$1\" > /run/cdi/gpus.yaml",
+          ToyDevices.TOY, ToyDevices.GPUS).orFail();
     }
     return List.of("--listen-metrics", "127.0.0.1:9323");
   }

@@ -13,6 +13,7 @@ import io.swarmd.agent.engine.Output;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.interop.Swarm;
+import io.swarmd.interop.ToyDevices;
 import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.Tools;
@@ -94,6 +95,16 @@ class PodmanTest {
         .map(line -> line.substring(0, line.indexOf('{'))).toList();
     assertThat(figures).contains("container_cpu_usage_seconds_total", "container_memory_working_set_bytes",
         "container_network_transmit_bytes_total", "container_start_time_seconds");
+  }
+
+  @Test
+  @Tag("looks-after-itself-40")
+  @Tag("looks-after-itself-41")
+  void containersGetCdiDevicesAndGpusOfTheirOwn() {
+    ToyDevices toys = new ToyDevices(swarm.swarm(),
+        (container, line) -> swarm.podman(LINKED).docker("exec", container, "sh", "-c", line).orFail());
+    toys.checkToy();
+    toys.checkGpus(LINKED);
   }
 
   @Test

@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 public final class ContainerSetting<T> {
 
   public static final ContainerSetting<Boolean> PRIVILEGED = flag("privileged").thatProcessesHave(_ -> true);
-  public static final ContainerSetting<List<GpuRequest>> GPUS = new ContainerSetting<>("gpus", 40, GpuRequest::parseAll);
+  public static final ContainerSetting<List<GpuRequest>> GPUS =
+      new ContainerSetting<List<GpuRequest>>("gpus", 40, GpuRequest::parseAll).thatProcessesHave(_ -> true);
   public static final ContainerSetting<List<HostDevice>> DEVICES = new ContainerSetting<List<HostDevice>>("devices", 0,
       text -> CommaSeparated.parse(text).stream().map(HostDevice::parse).toList())
       .thatProcessesHave(devices -> devices.stream().allMatch(HostDevice::isSameInside));

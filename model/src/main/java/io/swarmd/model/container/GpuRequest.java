@@ -58,6 +58,21 @@ public record GpuRequest(long count, List<String> ids, String driver, List<Strin
         driver.getFirst(), parts.getOrDefault("capabilities", List.of()), options);
   }
 
+  /** Whether it asks for a number of GPUs, or for all, of a driver whose GPUs nodes find. */
+  public boolean isCounted() {
+    return ids.isEmpty() && isOfKnownDriver();
+  }
+
+  /** Requests to other drivers go to the Engine as they are. */
+  public boolean isOfKnownDriver() {
+    return List.of("", "cdi", NodeDevices.Gpu.NVIDIA, NodeDevices.Gpu.AMD).contains(driver);
+  }
+
+  /** Whether the GPU is of the driver that it names. */
+  public boolean fits(NodeDevices.Gpu gpu) {
+    return driver.isEmpty() || driver.equals(gpu.vendor()) || (driver.equals("cdi") && gpu.isCdi());
+  }
+
   /** How many GPUs a node needs for it at least. */
   long least() {
     return Math.max(1, Math.max(count, ids.size()));

@@ -6,6 +6,7 @@ import io.swarmd.api.NamedGenericResource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Calculations with generic resources (scheduling sheet, 2.5). A kind is a count, or a set of names that appears as several
@@ -28,6 +29,12 @@ public final class GenericResources {
   public static String kind(GenericResource resource) {
     return resource.hasNamedResourceSpec()
         ? resource.getNamedResourceSpec().getKind() : resource.getDiscreteResourceSpec().getKind();
+  }
+
+  /** What a node found and what its user says it has. The user's word counts for a kind, in upper or lower case. */
+  public static List<GenericResource> overridden(List<GenericResource> found, List<GenericResource> said) {
+    return Stream.concat(found.stream().filter(one -> said.stream().noneMatch(other -> kind(other).equalsIgnoreCase(kind(one)))),
+        said.stream()).toList();
   }
 
   /** Whether all requested resources are available. Tasks can request counts only; a request for a name is never met. */

@@ -7,6 +7,7 @@ import io.swarmd.api.Resources;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.model.constraint.ServiceConstraints;
+import io.swarmd.model.container.TaskGpus;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.resource.GenericResources;
 import io.swarmd.model.rollout.SlotVersions;
@@ -22,6 +23,7 @@ import io.swarmd.store.control.Reconciler;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Rejects tasks that their changed node may no longer hold, because of its labels, role or resources (orchestration sheet, 13).
@@ -57,22 +59,39 @@ public final class ConstraintEnforcer extends Reconciler<String> {
   /** Subtracts the tasks one by one from the node's resources, and returns those that no longer fit. */
   private static List<Task> misfits(Node node, StoreView view) {
     List<Task> misfits = new ArrayList<>();
+    List<Task> holders = new ArrayList<>();
     Available left = Available.of(node);
     for (Task task : view.find(Index.TASK_BY_NODE, node.getId())) {
       if (!Rejection.isPossible(task)) {
         continue;
       }
       Resources reserved = Available.reservedBy(task.getSpec());
-      List<GenericResource> assigned = task.getAssignedGenericResourcesList();
+      List<GenericResource> assigned = notShared(task, holders);
       // A task that is not assigned yet uses nothing. The scheduler decides whether it fits.
       boolean takes = !TaskStates.unassigned(task);
       if (!constraints(task, view).met(node) || takes && !holds(left, reserved, assigned)) {
         misfits.add(task);
       } else if (takes) {
         left = left.minus(reserved, assigned);
+        if (!assigned.isEmpty()) {
+          holders.add(task);
+        }
       }
     }
     return misfits;
+  }
+
+  /** Its generic resources, but for GPUs that it shares with an older or newer task of its slot (scheduling sheet, 2.9). */
+  private static List<GenericResource> notShared(Task task, List<Task> holders) {
+    List<GenericResource> assigned = task.getAssignedGenericResourcesList();
+    if (assigned.isEmpty()) {
+      return assigned;
+    }
+    List<GenericResource> shared = holders.stream()
+        .filter(other -> other.getServiceId().equals(task.getServiceId()) && other.getSlot() == task.getSlot())
+        .filter(other -> Stream.of(task, other).anyMatch(one -> !TaskGpus.counted(one.getServiceAnnotations()).isEmpty()))
+        .flatMap(other -> TaskGpus.of(other).stream()).map(id -> GenericResources.named(TaskGpus.KIND, id)).toList();
+    return assigned.stream().filter(one -> !shared.contains(one)).toList();
   }
 
   /** The constraints of the spec that the task's slot is to run. */

@@ -25,6 +25,7 @@ import io.swarmd.store.Outcome;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +68,22 @@ class ConstraintEnforcerTest {
     Service big = reserving(Resources.newBuilder().setMemoryBytes(100));
     rig.given(big, node("n1"), task(big, "t", 1, "n1", TaskState.RUNNING, TaskState.PENDING)).start().settle();
     assertThat(observed("t")).isEqualTo(TaskState.PENDING);
+  }
+
+  @Test
+  void onlyTasksOfOneSlotShareAGpu() {
+    Service service = replicated("s", 2);
+    Resources.Builder gpu = Resources.newBuilder().addGeneric(GenericResources.named("gpu", "0"));
+    rig.given(service, having(node("n1"), gpu));
+    for (String id : List.of("a", "b", "c")) {
+      Task.Builder task = running(service, id, id.equals("c") ? 2 : 1, "n1").toBuilder()
+          .addAllAssignedGenericResources(gpu.getGenericList());
+      task.getServiceAnnotationsBuilder().putLabels("swarmd.gpus", "1");
+      rig.given(task.build());
+    }
+    rig.start().settle();
+    assertThat(List.of(observed("a"), observed("b"), observed("c")))
+        .containsExactly(TaskState.RUNNING, TaskState.RUNNING, TaskState.REJECTED);
   }
 
   /** For example during an upgrade, when nodes begin to report their network capabilities. */

@@ -2,14 +2,15 @@ package io.swarmd.scheduler.filter;
 
 import io.swarmd.api.Task;
 import io.swarmd.model.container.SettingNeed;
+import io.swarmd.scheduler.host.GpuChoice;
 import io.swarmd.scheduler.host.Host;
 import java.util.Optional;
 
 /** The node can give containers what labels of the service ask for, such as a GPU. Stock Docker Engines ignore such labels. */
-record SettingFilter(SettingNeed need) implements Filter {
+record SettingFilter(SettingNeed need, GpuChoice gpus) implements Filter {
 
   static Optional<SettingFilter> of(Task task) {
-    return SettingNeed.of(task.getServiceAnnotations()).map(SettingFilter::new);
+    return SettingNeed.of(task.getServiceAnnotations()).map(need -> new SettingFilter(need, GpuChoice.of(task)));
   }
 
   @Override
@@ -24,7 +25,7 @@ record SettingFilter(SettingNeed need) implements Filter {
 
   @Override
   public String cause(Host host) {
-    return need.missingOn(host.node().getDescription()).orElse("");
+    return need.missingOn(host.node().getDescription()).or(() -> gpus.refusal(host)).orElse("");
   }
 
   @Override

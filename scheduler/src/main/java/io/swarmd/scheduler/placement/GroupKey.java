@@ -2,32 +2,41 @@ package io.swarmd.scheduler.placement;
 
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
+import io.swarmd.model.container.TaskGpus;
 import io.swarmd.model.port.PortNumber;
 import java.util.List;
 
 /**
  * Tasks with equal keys fit on the same nodes, so the scheduler places them together. Tasks of one service version share their
  * spec object, so comparing keys is cheap.
+ *
+ * @param gpuSlot the slot of a task that may have the GPUs of the one it replaces; else 0
  */
 public record GroupKey(String serviceId, long specVersion, TaskSpec spec, List<PortNumber> hostPorts,
-    List<String> networks) {
+    List<String> networks, long gpuSlot) {
+
+  /** For tasks without GPUs. */
+  public GroupKey(String serviceId, long specVersion, TaskSpec spec, List<PortNumber> hostPorts, List<String> networks) {
+    this(serviceId, specVersion, spec, hostPorts, networks, 0);
+  }
 
   public static GroupKey of(Task task) {
     List<String> networks = task.getNetworksCount() == 0 ? List.of() : task.getNetworksList().stream()
         .map(attachment -> attachment.getNetwork().getDriverState().getName()).toList();
     return new GroupKey(task.getServiceId(), task.getSpecVersion().getIndex(), task.getSpec(),
-        PortNumber.onHost(task.getEndpoint()), networks);
+        PortNumber.onHost(task.getEndpoint()), networks,
+        TaskGpus.counted(task.getServiceAnnotations()).isEmpty() ? 0 : task.getSlot());
   }
 
   @Override
   public boolean equals(Object other) {
     return other instanceof GroupKey key && serviceId.equals(key.serviceId) && specVersion == key.specVersion
-        && (spec == key.spec || spec.equals(key.spec))
+        && gpuSlot == key.gpuSlot && (spec == key.spec || spec.equals(key.spec))
         && hostPorts.equals(key.hostPorts) && networks.equals(key.networks);
   }
 
   @Override
   public int hashCode() {
-    return 31 * (31 * serviceId.hashCode() + Long.hashCode(specVersion)) + spec.hashCode();
+    return 31 * (31 * serviceId.hashCode() + Long.hashCode(specVersion)) + spec.hashCode() + Long.hashCode(gpuSlot);
   }
 }

@@ -20,6 +20,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.v1.NodeCapacity;
+import io.swarmd.model.container.NodeDevices;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
@@ -307,7 +308,10 @@ public final class NodeCommands {
       details.optional("Storage Drivers",
           description.getCsiInfoList().stream().map(NodeCSIInfo::getPluginName).collect(Collectors.joining(", ")));
       details.optional("Engine Version", description.getEngine().getEngineVersion());
-      details.optional("Engine Labels", Pairs.line(description.getEngine().getLabelsMap()));
+      Map<String, String> labels = new TreeMap<>(description.getEngine().getLabelsMap());
+      labels.keySet().removeIf(NodeDevices::isLabel);
+      details.optional("Engine Labels", Pairs.line(labels));
+      details.optional("Devices", String.join(" ", NodeDevices.of(description).summary()));
     }
 
     private static void resources(Columns details, Resources resources) {

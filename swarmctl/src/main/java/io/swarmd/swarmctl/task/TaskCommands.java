@@ -8,6 +8,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.v1.WaitingTask;
+import io.swarmd.model.container.TaskGpus;
 import io.swarmd.model.task.ShownTask;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.visibility.VisibleFields;
@@ -123,6 +124,7 @@ public final class TaskCommands {
       waiting.ifPresent(why -> waiting(details, why));
       details.optional("Ports", ports(task.getStatus()));
       details.property("Node", names.node(task.getNodeId()));
+      details.optional("GPUs", String.join(",", TaskGpus.of(task)));
       Map<String, List<String>> addresses = new LinkedHashMap<>();
       task.getNetworksList().stream().filter(place -> place.getAddressesCount() > 0).forEach(
           place -> addresses.put(place.getNetwork().getSpec().getAnnotations().getName(), place.getAddressesList()));

@@ -2,7 +2,9 @@ package io.swarmd.swarmctl.task;
 
 import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Task;
+import io.swarmd.model.container.TaskGpus;
 import io.swarmd.model.task.ShownTask;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.swarmctl.command.ArgumentRule;
@@ -13,6 +15,7 @@ import io.swarmd.swarmctl.command.Output;
 import io.swarmd.swarmctl.listing.Filters;
 import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.lookup.Names;
+import io.swarmd.swarmctl.text.Columns;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -67,7 +70,9 @@ public final class TaskHistory {
       .column("Error", Row::error)
       .column("Ports", row -> PortText.published(row.task.getStatus().getPortStatus().getPortsList()))
       .wide()
-      .column("Message", row -> row.task.getStatus().getMessage());
+      .column("Message", row -> row.task.getStatus().getMessage())
+      .byName()
+      .column("GPUs", row -> String.join(",", TaskGpus.of(row.task)));
   private static final Filters<ListTasksRequest.Filters.Builder, Row> FILTERS =
       TaskFilters.of(Row::task, row -> row.data.names);
 
@@ -119,6 +124,14 @@ public final class TaskHistory {
   }
 
   private static void explain(Invocation in, List<Row> rows) {
+    List<Row> withGpus = rows.stream().filter(row -> !TaskStates.terminal(row.task) && !TaskGpus.of(row.task).isEmpty()).toList();
+    if (!withGpus.isEmpty()) {
+      Columns gpus = Columns.properties().section("GPUs:");
+      withGpus.forEach(row -> gpus.property("  " + row.name(),
+          String.join(",", TaskGpus.of(row.task)) + " on " + row.data.names.node(row.task.getNodeId())));
+      in.out().println();
+      gpus.print(in.out());
+    }
     if (!rows.isEmpty()) {
       rows.getFirst().data.waiting.print(in, rows, Row::task, Row::name);
     }

@@ -1,11 +1,13 @@
 package io.swarmd.swarmctl.task;
 
 import io.swarmd.api.Task;
+import io.swarmd.model.container.TaskGpus;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.lookup.Names;
 import io.swarmd.swarmctl.text.Columns;
 import io.swarmd.swarmctl.text.Times;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
@@ -16,16 +18,23 @@ public final class TaskTable {
 
   /** Prints only tasks that should run, unless {@code all} is set. */
   public static void print(Invocation in, List<Task> tasks, boolean all) {
-    Columns table = Columns.table(4, "Task ID", "Service", "Slot", "Image", "Desired State", "Last State", "Node");
+    boolean hasGpus = tasks.stream().anyMatch(task -> !TaskGpus.of(task).isEmpty());
+    Columns table = Columns.table(4,
+        cells(hasGpus, "Task ID", "Service", "Slot", "Image", "Desired State", "Last State", "Node", "GPUs"));
     Names names = new Names(in).learn(tasks);
     TaskRoles roles = TaskRoles.ask(in, tasks);
     tasks.stream()
         .filter(task -> all || TaskStates.wanted(task))
         .sorted(Comparator.comparing(Task::getSlot, Long::compareUnsigned).thenComparing(TaskTable::newestFirst))
-        .forEach(task -> table.line(task.getId(), task.getServiceAnnotations().getName() + roles.mark(task),
+        .forEach(task -> table.line(cells(hasGpus, task.getId(), task.getServiceAnnotations().getName() + roles.mark(task),
             Long.toUnsignedString(task.getSlot()), task.getSpec().getContainer().getImage(),
-            task.getDesiredState().name(), lastState(in, task), names.node(task.getNodeId())));
+            task.getDesiredState().name(), lastState(in, task), names.node(task.getNodeId()),
+            String.join(",", TaskGpus.of(task)))));
     table.print(in.out());
+  }
+
+  private static String[] cells(boolean withLast, String... cells) {
+    return withLast ? cells : Arrays.copyOf(cells, cells.length - 1);
   }
 
   static String lastState(Invocation in, Task task) {

@@ -2,12 +2,14 @@ package io.swarmd.swarmd.flags;
 
 import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.api.ExternalCA;
+import io.swarmd.api.GenericResource;
 import io.swarmd.api.NodeSpec;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.lock.UnlockKey;
 import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.model.external.AuthorityOption;
 import io.swarmd.model.external.AuthorityUrl;
+import io.swarmd.model.resource.GenericResourceText;
 import io.swarmd.model.text.PastedText;
 import java.nio.file.Path;
 import java.util.List;
@@ -147,7 +149,7 @@ public final class Options {
   public List<String> externalCa = List.of();
 
   @Option(names = "--generic-node-resources", paramLabel = "LIST",
-      description = "Resources of this node's own kinds (not yet supported)")
+      description = "Resources that tasks can reserve, as numbers or names: fpga=2,gpu=GPU-a,gpu=GPU-b")
   String genericNodeResources;
 
   @Option(names = "--listen-debug", paramLabel = "HOST:PORT", description = "Address of the debug server (not yet supported)")
@@ -159,13 +161,26 @@ public final class Options {
   @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help and exit")
   boolean help;
 
+  /** @throws InvalidOption if the list cannot be read */
+  public List<GenericResource> genericResources() {
+    try {
+      List<GenericResource> resources = GenericResourceText.parse(genericNodeResources == null ? "" : genericNodeResources);
+      if (resources.stream().distinct().count() < resources.size()) {
+        throw new IllegalArgumentException("a name is there twice");
+      }
+      return resources;
+    } catch (IllegalArgumentException wrong) {
+      throw new InvalidOption("--generic-node-resources: " + wrong.getMessage());
+    }
+  }
+
   /**
    * Checks all flags.
    *
    * @throws InvalidOption with one line for the user
    */
   public void check() {
-    refuse(genericNodeResources != null, "--generic-node-resources", "describe the node by labels instead");
+    genericResources();
     refuse(listenDebug != null, "--listen-debug", "use jcmd on the process instead");
     checkEngineAddress();
     if (!List.of("auto", "process", "docker", "hollow").contains(executor)) {

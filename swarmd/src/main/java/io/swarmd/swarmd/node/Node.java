@@ -194,7 +194,7 @@ public final class Node implements AutoCloseable {
 
   private Agent newAgent(Options options) {
     AgentSettings settings = AgentSettings.defaults().withTlsInfo(() -> TlsInfo.of(identity.current()))
-        .whenJoining(!options.joinAddress.isEmpty());
+        .whenJoining(!options.joinAddress.isEmpty()).withGenericResources(options.genericResources());
     if (!options.hostname.isEmpty()) {
       settings = settings.withHostname(options.hostname);
     }

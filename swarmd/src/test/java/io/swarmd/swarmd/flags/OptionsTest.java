@@ -36,7 +36,7 @@ class OptionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"--generic-node-resources=gpu=1", "--listen-debug=127.0.0.1:1"})
+  @ValueSource(strings = {"--listen-debug=127.0.0.1:1"})
   void whatDoesNotWorkYetIsRefusedByNameWithAWayOut(String argument) {
     assertThatThrownBy(() -> parsed(argument).check()).isInstanceOf(InvalidOption.class)
         .hasMessageContaining(argument.split("=")[0]).hasMessageContaining("is not supported yet: ");
@@ -44,6 +44,9 @@ class OptionsTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
+      "--generic-node-resources=gpu=a,gpu=a | --generic-node-resources: a name is there twice",
+      "--generic-node-resources=gpu=-1    | --generic-node-resources: could not parse GenericResource: cannot ask for negative"
+          + " resource gpu",
       "--listen-remote-api=nowhere        | --listen-remote-api: invalid address nowhere: expected host:port",
       "--advertise-remote-api=a:b         | --advertise-remote-api: invalid address a:b: expected host:port",
       "--engine-api-group=nosuchgroup     | --engine-api-group: there is no group nosuchgroup on this machine",

@@ -3,6 +3,8 @@ package io.swarmd.web.entry;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Resources;
+import io.swarmd.model.container.NodeDevices;
+import io.swarmd.model.container.TaskGpus;
 import io.swarmd.model.node.DiskLabels;
 
 /** A node as JSON. */
@@ -33,6 +35,8 @@ public final class NodeEntry {
         .number("reservedMemory", memoryBytes)
         .text("diskFree", description.getEngine().getLabelsOrDefault(DiskLabels.FREE, ""))
         .text("diskFull", DiskLabels.full(description).orElse(""))
+        .texts("gpus", TaskGpus.ids(all.getGenericList()))
+        .texts("devices", NodeDevices.of(description).summary())
         .time("downSince", node.getStatus().getDownSince())
         .time("made", node.getMeta().getCreatedAt())
         .pairs("labels", node.getSpec().getAnnotations().getLabelsMap())

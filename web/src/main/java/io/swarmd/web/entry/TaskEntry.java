@@ -2,9 +2,11 @@ package io.swarmd.web.entry;
 
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskStatus;
+import io.swarmd.model.container.TaskGpus;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import java.time.Instant;
+import java.util.List;
 
 /** A task as JSON. */
 public final class TaskEntry {
@@ -20,6 +22,7 @@ public final class TaskEntry {
         .word("state", status.getState())
         .flag("ends", !TaskStates.wanted(task))
         .number("since", TaskTime.of(task).map(Instant::getEpochSecond).orElse(0L))
+        .texts("gpus", TaskStates.terminal(task) ? List.of() : TaskGpus.of(task))
         .text("error", status.getErr())
         .number("exit", status.getContainer().getExitCode())
         .number("version", task.getSpecVersion().getIndex())

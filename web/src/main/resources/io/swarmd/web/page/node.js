@@ -16,6 +16,12 @@ export function factList(pairs) {
   return pairs.filter(([, value]) => value).map(([name, value]) => make('div', {}, make('dt', {}, name), make('dd', {}, value)));
 }
 
+/** Names each GPU of a node with the tasks that have it. */
+function gpus(node, tasks) {
+  const users = id => tasks.filter(task => task.gpus?.includes(id)).map(task => taskName(task)).join(' and ');
+  return (node.gpus ?? []).map(id => `${id}: ${users(id) || 'free'}`).join(', ');
+}
+
 export function node(id) {
   const title = make('h1');
   const standing = make('p', {class: 'summary'});
@@ -45,6 +51,7 @@ export function node(id) {
       standing.className = isDown(node) ? 'summary bad' : 'summary';
       const reserved = room(node);
       const pairs = [['CPUs reserved', reserved.cpus], ['Memory reserved', reserved.memory],
+        ['GPUs', gpus(node, all)], ['Devices', node.devices?.join(', ')],
         ['Free disk space', node.diskFull ?? (node.diskFree && `${node.diskFree} or more`)], ['Platform', platform(node)],
         ['Address', node.address], ['Host name', node.host !== node.name && node.host], ['Docker Engine', node.engine],
         ['Labels', Object.entries(node.labels ?? {}).map(label => label.join('=')).join(', ')],

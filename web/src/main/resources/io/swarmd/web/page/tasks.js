@@ -56,8 +56,8 @@ export function taskTable(of, {addresses, isPast} = {}) {
     write(row.name.children[1], taskName(task));
     write(row.name.lastChild, role(task));
     show(row.name.lastChild, role(task) !== 'serving');
-    cells(row, columns, [row.name, state(task), ago(task.since), place(task), ...addresses ? [addresses(task)] : [],
-      ...isPast ? [] : figures(task), message(task)]);
+    cells(row, columns, [row.name, state(task), ago(task.since), place(task) + (task.gpus ? `, GPU ${task.gpus.join(', ')}` : ''),
+      ...addresses ? [addresses(task)] : [], ...isPast ? [] : figures(task), message(task)]);
     set(row.children[2], 'title', moment(task.since));
     set(row, 'data-state', task.state);
   }

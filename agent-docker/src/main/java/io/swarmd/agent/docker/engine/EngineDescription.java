@@ -11,7 +11,6 @@ import io.swarmd.api.PluginDescription;
 import io.swarmd.api.Resources;
 import io.swarmd.model.container.SettingNeed;
 import io.swarmd.model.engine.EngineApi;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,7 +20,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /** Describes a node by the data of its Docker Engine (dispatch sheet, 5.6.5). */
 public final class EngineDescription {
@@ -47,21 +45,7 @@ public final class EngineDescription {
     engine.api().ifPresent(api -> node.getEngineBuilder().putLabels(EngineApi.LABEL, api.toString()));
     node.getEngineBuilder().putLabels(SettingNeed.RUNTIMES,
         info.getRuntimes() == null ? "" : String.join(",", new TreeSet<>(info.getRuntimes().keySet())));
-    if (engine.isOnThisMachine() && !node.getEngine().containsLabels(SettingNeed.GPUS)) {
-      node.getEngineBuilder().putLabels(SettingNeed.GPUS, Long.toString(gpus(Path.of("/dev"))));
-    }
     return node.build();
-  }
-
-  /** The GPUs of NVIDIA and AMD, by the files that their drivers make. */
-  static long gpus(Path devices) {
-    long nvidia = count(devices, "nvidia[0-9]+");
-    return nvidia > 0 || !Files.exists(devices.resolve("kfd")) ? nvidia : count(devices.resolve("dri"), "renderD[0-9]+");
-  }
-
-  private static long count(Path folder, String name) {
-    String[] names = folder.toFile().list();
-    return names == null ? 0 : Stream.of(names).filter(file -> file.matches(name)).count();
   }
 
   /** The Engine's plugins; empty if the call fails. Podman does not have it, and a proxy may refuse it. */

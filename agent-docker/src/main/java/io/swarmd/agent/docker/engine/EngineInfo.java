@@ -1,6 +1,8 @@
 package io.swarmd.agent.docker.engine;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.model.Info;
+import io.swarmd.agent.docker.device.EngineDevices;
 import io.swarmd.agent.exec.FreeSpace;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.api.NodeDescription;
@@ -23,6 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class EngineInfo implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(EngineInfo.class);
+  private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration SIGN = Duration.ofSeconds(2);
   private static final Duration ANSWER = Duration.ofSeconds(10);
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -32,6 +35,7 @@ public final class EngineInfo implements AutoCloseable {
   private final Engine engine;
   private final Executor threads;
   private final FreeSpace space = new FreeSpace();
+  private final EngineDevices devices = new EngineDevices();
   private final CompletableFuture<NodeDescription> first = new CompletableFuture<>();
   private volatile boolean closed;
   private volatile Answers answers;
@@ -115,7 +119,14 @@ public final class EngineInfo implements AutoCloseable {
       last = new Answers(podman, engine.ask(client -> client.infoCmd().exec()));
       answers = last;
     }
-    return EngineDescription.of(engine, last.info(), space);
+    // The library has no members for devices.
+    return devices.addTo(EngineDescription.of(engine, last.info(), space), JSON.valueToTree(last.info().getRawValues()), podman,
+        engine.isOnThisMachine());
+  }
+
+  /** The devices of the latest description. */
+  public EngineDevices devices() {
+    return devices;
   }
 
   /** Asks for the current description. Fails if an Engine that answered before does not answer in time. */

@@ -12,10 +12,7 @@ import io.swarmd.api.Task;
 import io.swarmd.model.container.BlockIoLimit;
 import io.swarmd.model.container.BlockIoLimit.Kind;
 import io.swarmd.model.container.ContainerSetting;
-import io.swarmd.model.container.GpuRequest;
-import io.swarmd.model.container.HostDevice;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -71,32 +68,12 @@ final class LabelSettings {
     ObjectNode host = (ObjectNode) request.get("HostConfig");
     FIELDS.forEach((setting, field) -> setting.in(service).ifPresent(value -> host.set(field, JSON.valueToTree(value))));
     ContainerSetting.DOMAINNAME.in(service).ifPresent(name -> request.put("Domainname", name));
-    ContainerSetting.DEVICES.in(service).ifPresent(devices -> devices(devices, host));
-    ContainerSetting.GPUS.in(service).ifPresent(requests -> requests.forEach(gpus -> gpus(gpus, host)));
     ContainerSetting.BLKIO_CONFIG.in(service).ifPresent(limits -> limits.forEach(limit -> blockIo(limit, host)));
     task.getSpec().getContainer().getMountsList().forEach(mount -> mount(mount, service, host));
   }
 
-  private static ArrayNode list(ObjectNode object, String field) {
+  static ArrayNode list(ObjectNode object, String field) {
     return object.get(field) instanceof ArrayNode present ? present : object.putArray(field);
-  }
-
-  private static void devices(List<HostDevice> devices, ObjectNode host) {
-    devices.stream().filter(device -> !device.isCdi()).forEach(device -> list(host, "Devices").addObject()
-        .put("PathOnHost", device.source()).put("PathInContainer", device.target())
-        .put("CgroupPermissions", device.permissions()));
-    List<String> named = devices.stream().filter(HostDevice::isCdi).map(HostDevice::source).toList();
-    if (!named.isEmpty()) {
-      list(host, "DeviceRequests").addObject().put("Driver", "cdi").set("DeviceIDs", JSON.valueToTree(named));
-    }
-  }
-
-  private static void gpus(GpuRequest gpus, ObjectNode host) {
-    ObjectNode request = list(host, "DeviceRequests").addObject().put("Driver", gpus.driver()).put("Count", gpus.count());
-    request.set("DeviceIDs", JSON.valueToTree(gpus.ids()));
-    request.putArray("Capabilities").add(JSON.<JsonNode>valueToTree(
-        Stream.concat(Stream.of("gpu"), gpus.capabilities().stream()).distinct().toList()));
-    request.set("Options", JSON.valueToTree(gpus.options()));
   }
 
   private static void blockIo(BlockIoLimit limit, ObjectNode host) {

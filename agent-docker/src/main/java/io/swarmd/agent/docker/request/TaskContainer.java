@@ -19,6 +19,7 @@ import io.swarmd.api.IPAMConfig;
 import io.swarmd.api.NetworkAttachment;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.Task;
+import io.swarmd.model.container.NodeDevices;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.time.WireTime;
 import java.io.IOException;
@@ -90,12 +91,18 @@ public record TaskContainer(
 
   /** The JSON request that creates the container. Files and volumes are added to the mounts of the spec. */
   public ObjectNode request(List<Mount> fileMounts, VolumeMounts volumeMounts) {
+    return request(fileMounts, volumeMounts, NodeDevices.UNKNOWN);
+  }
+
+  /** The same on a node that knows its devices. */
+  public ObjectNode request(List<Mount> fileMounts, VolumeMounts volumeMounts, NodeDevices devices) {
     CreateContainerCmd request = new CreateContainerCmdImpl(sent -> {
       throw new IllegalStateException("this request is only a template and cannot be sent");
     }, null, image.text());
     filled(request, fileMounts, volumeMounts);
     ObjectNode json = JSON.valueToTree(request);
     LabelSettings.addTo(json, task);
+    DeviceRequests.addTo((ObjectNode) json.get("HostConfig"), task, devices);
     // The library does not support driver options of an endpoint.
     networks.stream().limit(1).filter(network -> !network.predefined()).forEach(network -> json
         .putObject("NetworkingConfig").putObject("EndpointsConfig").set(network.name(), JSON.valueToTree(network.endpoint())));

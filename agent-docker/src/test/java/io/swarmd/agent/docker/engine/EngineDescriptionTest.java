@@ -6,12 +6,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.model.Info;
 import com.github.dockerjava.core.DockerClientConfig;
 import io.swarmd.api.NodeDescription;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class EngineDescriptionTest {
 
@@ -50,21 +46,5 @@ class EngineDescriptionTest {
     assertThat(described("{}", all).getEngine().getPluginsList())
         .extracting(added -> added.getType() + " " + added.getName())
         .containsExactly("Log log:1", "Network net:1", "Network overlay", "Volume vol:1", "authz auth:1");
-  }
-
-  @Test
-  void gpusAreCountedByTheFilesOfTheirDrivers(@TempDir Path devices) throws Exception {
-    assertThat(EngineDescription.gpus(devices)).isZero();
-    Files.createDirectories(devices.resolve("dri"));
-    for (String file : List.of("dri/card0", "dri/renderD128", "dri/renderD129")) {
-      Files.createFile(devices.resolve(file));
-    }
-    assertThat(EngineDescription.gpus(devices)).as("a screen").isZero();
-    Files.createFile(devices.resolve("kfd"));
-    assertThat(EngineDescription.gpus(devices)).as("AMD").isEqualTo(2);
-    for (String file : List.of("nvidia0", "nvidiactl", "nvidia-uvm")) {
-      Files.createFile(devices.resolve(file));
-    }
-    assertThat(EngineDescription.gpus(devices)).as("NVIDIA").isEqualTo(1);
   }
 }

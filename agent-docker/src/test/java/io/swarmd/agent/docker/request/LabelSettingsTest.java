@@ -10,7 +10,11 @@ import io.swarmd.api.Mount;
 import io.swarmd.api.Mount.BindOptions.Propagation;
 import io.swarmd.api.Task;
 import io.swarmd.model.container.ContainerSetting;
+import io.swarmd.model.container.NodeDevices;
+import io.swarmd.model.resource.GenericResources;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +76,29 @@ class LabelSettingsTest {
       "cpu-percent         | 50                    | /HostConfig/CpuPercent        | 50"})
   void aLabelIsAFieldOfTheRequest(String label, String value, String place, String json) {
     assertThat(sent(labelled(label, value)).at(place).toString()).isEqualTo(SentJson.parse(json).toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', value = {
+      "nvidia.com/gpu=0 nvidia.com/gpu=1 | 1 | 1 | cdi ['nvidia.com/gpu=1']",
+      "nvidia.com/gpu=0 nvidia.com/gpu=1 | `` | 0 | cdi ['nvidia.com/gpu=0']",
+      "nvidia.com/gpu=0 nvidia.com/gpu=1 | device=all | `` | cdi ['nvidia.com/gpu=0','nvidia.com/gpu=1']",
+      "nvidia.com/gpu=0 nvidia.com/gpu=GPU-a | `` | GPU-a | cdi ['nvidia.com/gpu=GPU-a']",
+      "/dev/nvidia0 /dev/nvidia1 | all,capabilities=video | 0 1 | nvidia ['0','1'] [['gpu','video']]",
+      "/dev/nvidia0 /dev/nvidia1 | `` | GPU-a | nvidia ['GPU-a'] [['gpu']]",
+      "/dev/kfd /dev/dri/renderD128 /dev/dri/renderD129 | 1 | 1 | /dev/kfd /dev/dri/renderD129",
+      "/dev/kvm | `` | mine | ``"})
+  void theGpusOfATaskAreAskedForAsTheNodeHasThem(String has, String label, String assigned, String asked) {
+    List<String> names = List.of(has.split(" "));
+    NodeDevices node = new NodeDevices(Optional.of(names), Optional.of(names), false,
+        has.startsWith("/") ? NodeDevices.gpusOfDrivers(names) : NodeDevices.gpusAmong(names));
+    Task.Builder task = labelled("gpus", label);
+    Stream.of(assigned.split(" ")).filter(id -> !id.isEmpty())
+        .forEach(id -> task.addAssignedGenericResources(GenericResources.named("gpu", id)));
+    JsonNode host = TaskContainer.of(task.build(), false).request(List.of(), VolumeMounts.NONE, node).path("HostConfig");
+    assertThat(String.join(" ", Stream.concat(host.findValuesAsText("PathOnHost").stream(), host.path("DeviceRequests")
+        .valueStream().map(one -> one.path("Driver").asText() + " " + one.path("DeviceIDs") + " " + one.path("Capabilities")))
+        .toList()).strip().replace('"', '\'')).isEqualTo(asked);
   }
 
   @Test

@@ -1,0 +1,153 @@
+package io.swarmd.agent.docker.device;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarmd.agent.exec.DeviceFiles;
+import io.swarmd.api.NodeDescription;
+import io.swarmd.model.container.NodeDevices;
+import io.swarmd.model.container.NodeDevices.Gpu;
+import io.swarmd.model.container.SettingNeed;
+import io.swarmd.model.engine.EngineApi;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The devices that an Engine or Podman can give to containers (dispatch sheet, 5.10). Thread-safe. */
+public final class EngineDevices {
+
+  private static final Logger log = LoggerFactory.getLogger(EngineDevices.class);
+  /** From this version of the API on, an Engine lists its CDI devices. */
+  private static final int LISTS_DEVICES = 50;
+
+  private final Path dev;
+  private final List<Path> podmanFolders;
+  private final boolean seesMachine;
+  private final CdiSpecs specs = new CdiSpecs();
+  private volatile NodeDevices found = NodeDevices.UNKNOWN;
+  /** Present for a Podman whose API ignores requests for CDI devices. */
+  private volatile Optional<Map<String, CdiSpecs.Device>> appliedHere = Optional.empty();
+  private List<String> withHooks = List.of();
+
+  public EngineDevices() {
+    this(DeviceFiles.DEV, List.of(Path.of("/etc/cdi"), Path.of("/var/run/cdi")), DeviceFiles.areOfTheMachine());
+  }
+
+  /** @param seesMachine false in a container, where a file that is not found may be there for the Engine */
+  EngineDevices(Path dev, List<Path> podmanFolders, boolean seesMachine) {
+    this.dev = dev;
+    this.podmanFolders = podmanFolders;
+    this.seesMachine = seesMachine;
+  }
+
+  /** What was found last. */
+  public NodeDevices found() {
+    return found;
+  }
+
+  /**
+   * Looks for devices and adds them to the description.
+   *
+   * @param info the Engine's answer to {@code /info}
+   * @param podman the version of Podman; empty for other Engines
+   * @param isLocal whether the Engine is on this machine
+   */
+  public synchronized NodeDescription addTo(NodeDescription node, JsonNode info, String podman, boolean isLocal) {
+    List<String> files = isLocal ? DeviceFiles.in(dev) : List.of();
+    boolean isSure = isLocal && seesMachine;
+    boolean isOff = podman.isEmpty() && info.path("CDISpecDirs").isEmpty();
+    Optional<List<String>> cdi;
+    if (isOff) {
+      cdi = Optional.of(List.of());
+    } else if (podman.isEmpty() && EngineApi.of(node.getEngine()).filter(api -> api.minor() >= LISTS_DEVICES).isPresent()) {
+      cdi = Optional.of(info.path("DiscoveredDevices").valueStream()
+          .filter(device -> device.path("Source").asText().equals("cdi")).map(device -> device.path("ID").asText()).toList());
+    } else {
+      cdi = Optional.of(isLocal ? inFolders(info, podman) : List.<String>of()).filter(names -> isSure || !names.isEmpty());
+    }
+    List<Gpu> gpus = gpus(cdi.orElse(List.of()), files, !podman.isEmpty());
+    // An Engine's own label is for GPUs that are not found here. The Engine then chooses them itself.
+    String said = node.getEngine().getLabelsOrDefault(SettingNeed.GPUS, Integer.toString(gpus.size()));
+    found = new NodeDevices(Optional.of(files).filter(_ -> isSure), cdi, isOff,
+        said.equals(Integer.toString(gpus.size())) ? gpus : List.of());
+    NodeDescription.Builder described = node.toBuilder();
+    found.addTo(described);
+    return described.build();
+  }
+
+  /** Drivers' files count for a vendor without CDI names. Podman has NVIDIA's GPUs by CDI alone. */
+  private static List<Gpu> gpus(List<String> cdi, List<String> files, boolean isPodman) {
+    List<Gpu> named = NodeDevices.gpusAmong(cdi);
+    return Stream.concat(named.stream(), NodeDevices.gpusOfDrivers(files).stream()
+        .filter(gpu -> !(isPodman && gpu.vendor().equals(Gpu.NVIDIA)))
+        .filter(gpu -> named.stream().noneMatch(other -> other.vendor().equals(gpu.vendor()) || other.id().equals(gpu.id()))))
+        .toList();
+  }
+
+  private List<String> inFolders(JsonNode info, String podman) {
+    Map<String, CdiSpecs.Device> devices = new TreeMap<>(specs.in(!podman.isEmpty() ? podmanFolders
+        : info.path("CDISpecDirs").valueStream().map(folder -> Path.of(folder.asText())).toList()));
+    boolean ignoresRequests = podman.matches("([0-4]\\.|5\\.[0-3]\\.).*");
+    if (ignoresRequests) {
+      List<String> leftOut = devices.keySet().stream().filter(name -> devices.get(name).hasHooks()).toList();
+      if (!leftOut.isEmpty() && !leftOut.equals(withHooks)) {
+        log.warn("CDI devices with hooks need Podman 5.4, and this is {}: no task gets {}", podman, String.join(", ", leftOut));
+      }
+      withHooks = leftOut;
+      leftOut.forEach(devices::remove);
+    }
+    appliedHere = Optional.of(devices).filter(_ -> ignoresRequests);
+    return List.copyOf(devices.keySet());
+  }
+
+  /**
+   * Replaces requests for CDI devices by their variables, files and mounts, for a Podman that would ignore them.
+   *
+   * @throws IllegalArgumentException if a device is gone
+   */
+  public void applyCdi(ObjectNode request) {
+    appliedHere.ifPresent(devices -> {
+      List<JsonNode> edits = new ArrayList<>();
+      for (Iterator<JsonNode> asked = request.at("/HostConfig/DeviceRequests").elements(); asked.hasNext(); ) {
+        JsonNode one = asked.next();
+        if (one.path("Driver").asText().equals("cdi")) {
+          one.path("DeviceIDs").forEach(name -> edits.addAll(Optional.ofNullable(devices.get(name.asText()))
+              .orElseThrow(() -> new IllegalArgumentException("this node has no device " + name.asText())).edits()));
+          asked.remove();
+        }
+      }
+      edits.stream().distinct().forEach(edit -> apply(edit, request));
+    });
+  }
+
+  private static void apply(JsonNode edit, ObjectNode request) {
+    ObjectNode host = (ObjectNode) request.get("HostConfig");
+    edit.path("env").forEach(variable -> list(request, "Env").add(variable.asText()));
+    edit.path("additionalGids").forEach(group -> list(host, "GroupAdd").add(group.asText()));
+    edit.path("deviceNodes").forEach(file -> addOnce(list(host, "Devices"), host.objectNode()
+        .put("PathOnHost", file.path("hostPath").asText(file.path("path").asText()))
+        .put("PathInContainer", file.path("path").asText()).put("CgroupPermissions", file.path("permissions").asText("rwm"))));
+    edit.path("mounts").forEach(mount -> addOnce(list(host, "Binds"), host.textNode(
+        Stream.of(mount.path("hostPath").asText(), mount.path("containerPath").asText(),
+            mount.path("options").valueStream().anyMatch(option -> option.asText().equals("ro")) ? "ro" : "rw")
+            .collect(Collectors.joining(":")))));
+  }
+
+  private static void addOnce(ArrayNode list, JsonNode value) {
+    if (list.valueStream().noneMatch(value::equals)) {
+      list.add(value);
+    }
+  }
+
+  private static ArrayNode list(ObjectNode object, String field) {
+    return object.get(field) instanceof ArrayNode present ? present : object.putArray(field);
+  }
+}

@@ -1,0 +1,49 @@
+package io.swarmd.agent.exec;
+
+import io.swarmd.model.container.NodeDevices;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Lists the device files of this machine (dispatch sheet, 5.10). */
+public final class DeviceFiles {
+
+  public static final Path DEV = Path.of("/dev");
+  /** Enough for {@code /dev/bus/usb/001/002}. A deeper folder is listed as one file. */
+  private static final int DEPTH = 4;
+
+  private DeviceFiles() {}
+
+  /** The files in a folder and below it, named as if the folder was {@code /dev}. Links are not followed. */
+  public static List<String> in(Path folder) {
+    List<String> found = new ArrayList<>();
+    add(folder.toFile(), "/dev", 0, found);
+    return found.stream().sorted().toList();
+  }
+
+  private static void add(File file, String name, int depth, List<String> found) {
+    String[] inside = depth < DEPTH && Files.isDirectory(file.toPath(), LinkOption.NOFOLLOW_LINKS) ? file.list() : null;
+    if (inside == null) {
+      found.add(name);
+      return;
+    }
+    for (String child : inside) {
+      if (NodeDevices.isListed(name + "/" + child)) {
+        add(new File(file, child), name + "/" + child, depth + 1, found);
+      }
+    }
+  }
+
+  /** Whether {@code /dev} is the kernel's own. A container has another, which says nothing of what an Engine outside it has. */
+  public static boolean areOfTheMachine() {
+    try {
+      return Files.getFileStore(DEV).type().equals("devtmpfs");
+    } catch (IOException unknown) {
+      return false;
+    }
+  }
+}
