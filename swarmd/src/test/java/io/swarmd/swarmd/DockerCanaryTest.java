@@ -32,7 +32,8 @@ class DockerCanaryTest {
       for (int deploys = 0; deploys < 2; deploys++) {
         DockerDrivenNode.CommandResult update = node.docker("service", "update", "--no-resolve-image", "--image", "img:2", "web");
         assertThat(update.exitCode()).isEqualTo(1);
-        assertThat(update.err()).endsWith("service update paused: 1 of 3 tasks runs the new version\n");
+        assertThat(update.err()).startsWith("promote the new version with the label swarmd.promote=true, or roll it back")
+            .endsWith("service update paused: 1 of 3 tasks runs the new version\n");
         assertThat(images(node)).containsExactly("img:2", "img:1", "img:1");
       }
 
@@ -42,6 +43,12 @@ class DockerCanaryTest {
 
       node.output("service", "rollback", "-d", "web");
       await().atMost(PATIENCE).untilAsserted(() -> assertThat(images(node)).containsExactly("img:1", "img:1", "img:1"));
+
+      DockerDrivenNode.CommandResult second = node.docker("service", "update", "--no-resolve-image", "--image", "img:3",
+          "--label-rm", "swarmd.canary", "--label-add", "swarmd.update=blue-green", "web");
+      assertThat(second.err()).endsWith("service update paused: 3 of 3 tasks of the next set run the new version\n");
+      assertThat(node.output("service", "ls", "--format", "{{.Replicas}}")).as("only the serving set counts").isEqualTo("3/3");
+      node.output("service", "update", "--label-add", "swarmd.promote=true", "web");
     }
   }
 }

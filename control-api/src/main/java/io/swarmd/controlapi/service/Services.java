@@ -25,6 +25,7 @@ import io.swarmd.controlapi.listing.Listing;
 import io.swarmd.controlapi.listing.Runtimes;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.restart.RestartRule;
+import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.schedule.PresentService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.time.WireTime;
@@ -161,7 +162,7 @@ public final class Services {
       Collection<Task> tasks = view.find(Index.TASK_BY_SERVICE, serviceId);
       Predicate<Task> counted = service.filter(ServiceStatuses::runsAsJob)
           .<Predicate<Task>>map(job -> task -> task.getJobIteration().equals(job.getJobStatus().getJobIteration()))
-          .orElse(task -> true);
+          .orElse(task -> service.filter(known -> !TaskRole.of(known, task).getsTraffic()).isEmpty());
       boolean job = service.filter(ServiceStatuses::runsAsJob).isPresent();
       return ServiceStatus.newBuilder()
           .setServiceId(serviceId)

@@ -8,12 +8,16 @@ import io.swarmd.model.engine.EngineNeed;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.ExecJob;
+import java.util.List;
 
 /** Decides for which services clients ask the managers for advice after storing them. */
 public final class AdviceRule {
 
   /** A label for a helper that managers take the place of. */
   private static final String SWARM_CRONJOB = "swarm.cronjob.enable";
+
+  /** Labels by which a new version waits for its promotion. */
+  private static final List<String> CAREFUL_UPDATES = List.of("swarmd.canary", "swarmd.update");
 
   private AdviceRule() {}
 
@@ -25,6 +29,7 @@ public final class AdviceRule {
         || task.getContainer().getMountsList().stream().anyMatch(mount -> mount.getType() == Mount.Type.CLUSTER)
         || spec.getAnnotations().containsLabels(SWARM_CRONJOB) || EngineNeed.of(task).isPresent()
         || ExecJob.isEnabled(spec) || Scaling.isSet(spec.getAnnotations()) || SettingNeed.of(spec.getAnnotations()).isPresent()
+        || CAREFUL_UPDATES.stream().anyMatch(spec.getAnnotations()::containsLabels)
         || Available.asksForAny(Available.reservedBy(task));
   }
 }

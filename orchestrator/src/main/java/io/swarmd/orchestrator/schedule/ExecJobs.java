@@ -11,6 +11,7 @@ import io.swarmd.api.v1.CommandEnd;
 import io.swarmd.api.v1.ScheduledCommand;
 import io.swarmd.api.v1.TaskCommand;
 import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.ExecRuns;
 import io.swarmd.model.schedule.PlannedTimes;
@@ -187,6 +188,7 @@ public final class ExecJobs extends Reconciler<String> {
   private void claim(String serviceId, ExecJob job, ScheduledCommand.Builder command, StoreView view) {
     List<Task> up = view.find(Index.TASK_BY_SERVICE, serviceId).stream()
         .filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING)
+        .filter(task -> view.get(Table.SERVICE, serviceId).filter(it -> TaskRole.of(it, task).getsTraffic()).isPresent())
         .filter(task -> node(task, view).getStatus().getState() != NodeStatus.State.DOWN).toList();
     Optional<Task> chosen = up.stream().filter(task -> NetworkCarrier.of(node(task, view)) != NetworkCarrier.DOCKER_ENGINE)
         .min(Comparator.comparing((Task task) -> node(task, view).getStatus().getState() != NodeStatus.State.READY)

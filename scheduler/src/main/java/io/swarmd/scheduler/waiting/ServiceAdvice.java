@@ -24,6 +24,7 @@ import io.swarmd.model.port.PortNumber;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.resource.GenericResources;
+import io.swarmd.model.rollout.RolloutText;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.Schedule;
@@ -63,7 +64,8 @@ final class ServiceAdvice {
   static List<String> of(Service service, StoreView view) {
     return Stream.of(onExecJobs(service, view), onScaling(service, view),
         onSchedule(service, view), onVolumes(service, view), onNodes(service, view).stream(),
-        onNetworks(service, view).stream(), KnownKeys.spreadWarnings(service.getSpec().getTask().getPlacement()).stream())
+        onNetworks(service, view).stream(), KnownKeys.spreadWarnings(service.getSpec().getTask().getPlacement()).stream(),
+        RolloutText.advice(service).stream())
         .flatMap(texts -> texts).toList();
   }
 
