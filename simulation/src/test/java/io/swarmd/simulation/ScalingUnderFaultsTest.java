@@ -9,6 +9,7 @@ import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.simulation.cluster.CheckedCluster;
 import io.swarmd.simulation.cluster.SimulatedManager;
 import io.swarmd.simulation.machine.TaskBehavior;
@@ -24,6 +25,7 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The tasks that run share a load, real agents report it, and all loops of the leader run. */
@@ -127,6 +129,24 @@ class ScalingUnderFaultsTest {
       assertThat(count()).isEqualTo(next < 1 ? MIN : 3);
       assertThat(cluster.missing()).isEmpty();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"swarmd.canary, 1, 1", "swarmd.update, blue-green, 6"})
+  void aVersionThatWaitsForItsPromotionDoesNotSpreadAsItGrows(String label, String value, int newTasks) {
+    start(1, Map.of(label, value));
+    ServiceSpec.Builder next = web().getSpec().toBuilder();
+    next.getTaskBuilder().getContainerBuilder().setImage("registry.example/web:2");
+    update(UpdateServiceRequest.newBuilder().setSpec(next));
+    // Here the second set takes its share, too.
+    load = label.equals("swarmd.canary") ? 4 : 8;
+    pass(300);
+
+    assertThat(count()).isEqualTo(6);
+    assertThat(web().getUpdateStatus().getState()).isEqualTo(UpdateState.PAUSED);
+    assertThat(leader().store().orElseThrow().view().all(Table.TASK))
+        .filteredOn(task -> TaskStates.wanted(task) && task.getSpec().getContainer().getImage().endsWith(":2"))
+        .hasSize(newTasks);
   }
 
   @Test
