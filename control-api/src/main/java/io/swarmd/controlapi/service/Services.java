@@ -164,10 +164,12 @@ public final class Services {
           .<Predicate<Task>>map(job -> task -> task.getJobIteration().equals(job.getJobStatus().getJobIteration()))
           .orElse(task -> service.filter(known -> !TaskRole.of(known, task).getsTraffic()).isEmpty());
       boolean job = service.filter(ServiceStatuses::runsAsJob).isPresent();
+      // Blue-green: only the set that gets the traffic counts, or lists would show twice the replicas.
+      long set = service.map(known -> known.getRollout().getServingSet()).orElse(0L);
       return ServiceStatus.newBuilder()
           .setServiceId(serviceId)
           .setDesiredTasks(service.map(known -> desired(known, tasks, counted)).orElse(0L))
-          .setRunningTasks(count(tasks, counted.and(task -> runs(task, view))))
+          .setRunningTasks(count(tasks, counted.and(task -> task.getTaskSet() == set && runs(task, view))))
           .setCompletedTasks(
               job ? count(tasks, counted.and(task -> task.getStatus().getState() == TaskState.COMPLETE)) : 0)
           .build();

@@ -45,7 +45,10 @@ public final class Statuses {
     // For jobs, managers count only the current iteration.
     Map<String, Version> iterations = services.stream()
         .collect(Collectors.toMap(Service::getId, service -> service.getJobStatus().getJobIteration()));
+    Map<String, Long> sets = services.stream()
+        .collect(Collectors.toMap(Service::getId, service -> service.getRollout().getServingSet()));
     Predicate<Task> counted = task -> task.getStatus().getState() == TaskState.RUNNING
+        && task.getTaskSet() == sets.getOrDefault(task.getServiceId(), 0L)
         && task.getJobIteration().equals(iterations.get(task.getServiceId()));
     Set<String> touched = tasks(in, Filters.newBuilder().addAllNodeIds(down))
         .filter(counted).map(Task::getServiceId).collect(Collectors.toSet());
