@@ -9,6 +9,8 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.api.v1.CountedRequests;
+import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.controlapi.ControlService;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.rollout.RolloutPolicy;
@@ -24,8 +26,10 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.LogFaults;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
@@ -119,6 +123,36 @@ class CarefulUpdateTest {
     rollBack();
     assertThat(serving()).isEqualTo(Map.of("1", 6L));
     assertThat(service().getUpdateStatus().getState()).isEqualTo(UpdateState.ROLLBACK_COMPLETED);
+  }
+
+  @Test
+  @Tag("looks-after-itself-30")
+  void nodesReadCountersOnlyDuringATrialAndErrorsTakeItBack() {
+    List<String> read = new ArrayList<>();
+    cluster.workers().forEach(worker -> {
+      worker.machine().measure(task -> Optional.of(TaskCounters.getDefaultInstance()));
+      worker.machine().countRequests(task -> {
+        read.add(task.getId());
+        double requests = environment.monotonicNanos() / 1e8;
+        double share = task.getSpec().getContainer().getImage().endsWith("worse") ? 0.1 : 0.02;
+        return CountedRequests.newBuilder().setAll(requests).setBad(requests * share).build();
+      });
+    });
+    create(4, "canary=1", "canary.for=2m");
+    change(spec -> label(spec, "canary.errors=80/metrics bad all"));
+    assertThat(read).isEmpty();
+
+    deploy("worse");
+    pass(120);
+    assertThat(serving()).isEqualTo(Map.of("1", 4L));
+    assertThat(service().getUpdateStatus().getState()).isEqualTo(UpdateState.ROLLBACK_COMPLETED);
+
+    deploy("2");
+    pass(240);
+    assertThat(serving()).isEqualTo(Map.of("2", 4L));
+    read.clear();
+    pass(60);
+    assertThat(read).isEmpty();
   }
 
   @Test
