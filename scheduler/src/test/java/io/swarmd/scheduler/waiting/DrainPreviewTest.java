@@ -12,9 +12,11 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.MovedTask;
 import io.swarmd.api.v1.PreviewDrainResponse;
 import io.swarmd.api.v1.WaitingTask;
+import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.store.state.StoreState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -77,6 +79,32 @@ class DrainPreviewTest {
     PreviewDrainResponse preview = preview("w1");
     assertThat(preview.getEndingTaskIdsList()).containsExactlyInAnyOrder("a", "b");
     assertThat(preview.getMovedCount() + preview.getWaitingCount()).isZero();
+  }
+
+  @Test
+  void stickySlotsWaitOrMoveToNodesWithSwarmd() {
+    node("engine", 100);
+    for (String id : List.of("w1", "w2")) {
+      node(id, 100);
+      Node.Builder node = ((Node) objects.removeLast()).toBuilder();
+      node.getDescriptionBuilder().getEngineBuilder().putLabels("executor", "process");
+      objects.add(node.build());
+    }
+    for (String label : List.of("true", "move")) {
+      service(label, service -> {
+        service.getSpecBuilder().getReplicatedBuilder().setReplicas(1);
+        service.getSpecBuilder().getAnnotationsBuilder().setName(label).putLabels("swarmd.sticky", label);
+      });
+      runs("task-" + label, label, "w1", 1, task -> task.setSlot(1));
+      objects.add(new SlotHome(label, 1, "w1", "w1").resource(Optional.empty()));
+    }
+    objects.add(SlotHome.EXTENSION);
+
+    PreviewDrainResponse preview = preview("w1");
+
+    assertThat(preview.getMovedList()).containsExactly(MovedTask.newBuilder().setTaskId("task-move").setNodeId("w2").build());
+    assertThat(preview.getWaitingList()).extracting(WaitingTask::getText)
+        .containsExactly("waits for w1, which has its data: it is drained");
   }
 
   @Test
