@@ -77,7 +77,8 @@ final class Evenness {
   }
 
   private boolean open(Node node) {
-    return NodeFitness.takesTasks(node) && Placement.meets(service, node);
+    return NodeFitness.takesTasks(node) && Placement.meets(service, node)
+        && !Placement.leavesOut(service.getSpec().getAnnotations(), node);
   }
 
   /** Whether the node is in the zone that the service's label avoids. */

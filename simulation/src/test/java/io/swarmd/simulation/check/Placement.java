@@ -1,5 +1,6 @@
 package io.swarmd.simulation.check;
 
+import io.swarmd.api.Annotations;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeSpec.Availability;
 import io.swarmd.api.NodeStatus;
@@ -10,6 +11,8 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.constraint.Constraint;
+import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
@@ -39,11 +42,19 @@ final class Placement {
     if (!meets(task.getSpec(), node)) {
       return Optional.of("node " + node.getId() + " does not meet the constraints");
     }
+    if (leavesOut(task.getServiceAnnotations(), node)) {
+      return Optional.of("node " + node.getId() + " has no swarmd for blue-green updates");
+    }
     List<Task> there = view.find(Index.TASK_BY_NODE, node.getId()).stream()
         .filter(other -> TaskStates.onAgent(other) && !other.getId().equals(task.getId()))
         .filter(counted).toList();
     return resources(task, node, there).or(() -> ports(task, node, there)).or(() -> replicas(task, node, there))
         .or(() -> NetworkRules.refusal(task, node)).or(() -> VolumeUse.refusal(view, task, node, counted));
+  }
+
+  /** Tasks of blue-green services do not run on stock Engines. */
+  static boolean leavesOut(Annotations service, Node node) {
+    return service.containsLabels(RolloutPolicy.UPDATE) && NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE;
   }
 
   /** Whether the node meets the constraints of the service. */
