@@ -8,6 +8,7 @@ import io.swarmd.agent.dispatch.DispatcherConnections;
 import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.agent.image.ManagersImages;
 import io.swarmd.agent.logs.LogPublishing;
+import io.swarmd.agent.move.ManagersVolumes;
 import io.swarmd.agent.session.NodeNews;
 import io.swarmd.agent.session.SessionLoop;
 import io.swarmd.agent.usage.MeasuredTask;
@@ -99,7 +100,7 @@ public final class Agent implements AutoCloseable {
     this.sessionLoop = environment.newLoop("agent-session");
     this.workerLoop = environment.newLoop("agent-worker");
     this.logs = new LogPublishing(environment);
-    this.connections = new TaskConnections(connections, storage, executor::images);
+    this.connections = new TaskConnections(connections, storage, executor::images, executor::volumes);
     this.session = new SessionLoop(
         sessionLoop, environment, settings.times(), connections, this::describe, new SessionEvents());
     this.worker = new Worker(
@@ -123,6 +124,7 @@ public final class Agent implements AutoCloseable {
         CompletableFuture.supplyAsync(() -> session.report(volume), sessionLoop).thenCompose(heard -> heard));
     executor.setAttachments(attachments());
     executor.setImages(new ManagersImages(connections));
+    executor.setVolumes(new ManagersVolumes(connections));
     storage.onChange(this::describeAgain);
   }
 

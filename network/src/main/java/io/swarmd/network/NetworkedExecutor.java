@@ -5,6 +5,8 @@ import io.swarmd.agent.exec.TaskDependencies;
 import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.agent.image.ClusterImages;
 import io.swarmd.agent.image.OfferedImages;
+import io.swarmd.agent.move.OfferedVolumes;
+import io.swarmd.agent.move.OtherNodesVolumes;
 import io.swarmd.agent.network.Attachments;
 import io.swarmd.agent.network.TaskNetworks;
 import io.swarmd.api.Node;
@@ -68,6 +70,16 @@ public final class NetworkedExecutor implements TaskExecutor {
   @Override
   public Optional<OfferedImages> images() {
     return executor.images().map(networks::images);
+  }
+
+  @Override
+  public void setVolumes(OtherNodesVolumes volumes) {
+    executor.setVolumes(volumes);
+  }
+
+  @Override
+  public Optional<OfferedVolumes> volumes() {
+    return executor.volumes();
   }
 
   @Override

@@ -74,6 +74,7 @@ class AuthorizationWalkTest {
       Map.entry("swarmd.v1.ConnectionRequests/Listen", Access.WORKERS_TOO),
       Map.entry("swarmd.v1.ConnectionRequests/Ask", Access.MANAGERS),
       Map.entry("swarmd.v1.ImageSources", Access.WORKERS_TOO),
+      Map.entry("swarmd.v1.VolumeMoves", Access.WORKERS_TOO),
       Map.entry("swarmd.v1.Images", Access.MANAGERS),
       Map.entry("swarmd.v1.Images/Read", Access.WORKERS_TOO),
       Map.entry("swarmd.v1.Farewell", Access.WORKERS_TOO),

@@ -7,6 +7,8 @@ import io.swarmd.agent.exec.TaskDependencies;
 import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.agent.image.ClusterImages;
 import io.swarmd.agent.image.OfferedImages;
+import io.swarmd.agent.move.OfferedVolumes;
+import io.swarmd.agent.move.OtherNodesVolumes;
 import io.swarmd.agent.network.Attachments;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
@@ -40,6 +42,7 @@ public final class DeferredExecutor implements TaskExecutor {
   /** The last values that were set, for the executor that is opened later. */
   private Consumer<TaskExecutor> attachments = executor -> { };
   private Consumer<TaskExecutor> images = executor -> { };
+  private Consumer<TaskExecutor> volumes = executor -> { };
   private Consumer<TaskExecutor> configuration = executor -> { };
   private volatile boolean missing;
   private volatile boolean closed;
@@ -87,7 +90,7 @@ public final class DeferredExecutor implements TaskExecutor {
       executor.close();
       return;
     }
-    attachments.andThen(images).andThen(configuration).accept(executor);
+    attachments.andThen(images).andThen(volumes).andThen(configuration).accept(executor);
     fallback.ifPresent(first -> {
       log.info("found the Engine at {}: new tasks run there", address.get());
       // The new executor has no tasks yet; the other one keeps its own.
@@ -146,6 +149,17 @@ public final class DeferredExecutor implements TaskExecutor {
   @Override
   public Optional<OfferedImages> images() {
     return all().flatMap(executor -> executor.images().stream()).findFirst();
+  }
+
+  @Override
+  public synchronized void setVolumes(OtherNodesVolumes given) {
+    volumes = executor -> executor.setVolumes(given);
+    all().forEach(volumes);
+  }
+
+  @Override
+  public Optional<OfferedVolumes> volumes() {
+    return all().flatMap(executor -> executor.volumes().stream()).findFirst();
   }
 
   @Override

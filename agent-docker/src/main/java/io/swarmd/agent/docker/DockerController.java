@@ -7,6 +7,7 @@ import io.swarmd.agent.access.TaskAccess;
 import io.swarmd.agent.docker.access.ContainerAccess;
 import io.swarmd.agent.docker.device.EngineDevices;
 import io.swarmd.agent.docker.engine.EngineRefusal;
+import io.swarmd.agent.docker.move.IncomingVolumes;
 import io.swarmd.agent.docker.request.HostPorts;
 import io.swarmd.agent.docker.request.TaskContainer;
 import io.swarmd.agent.docker.request.VolumeMounts;
@@ -21,6 +22,7 @@ import io.swarmd.agent.usage.ContainerMeter;
 import io.swarmd.agent.usage.KernelFiles;
 import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.PortStatus;
+import io.swarmd.api.Task;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.engine.NewerOption;
 import io.swarmd.model.expansion.PayloadTemplates;
@@ -54,6 +56,7 @@ final class DockerController implements TaskController {
   private final Function<String, MountedVolume> volumes;
   private final DockerExecutorContext context;
   private final ImagePull pull;
+  private final IncomingVolumes incoming;
   private final ReentrantLock lock = new ReentrantLock();
   private volatile Optional<ContainerStatus> status = Optional.empty();
   private volatile Optional<PortStatus> ports = Optional.empty();
@@ -75,6 +78,7 @@ final class DockerController implements TaskController {
     this.volumes = volumes;
     this.context = context;
     this.pull = new ImagePull(wanted, context);
+    this.incoming = new IncomingVolumes(wanted.task(), context.moves());
     context.networks().use(taskId(), wanted.networks());
   }
 
@@ -104,14 +108,27 @@ final class DockerController implements TaskController {
   }
 
   @Override
+  public void update(Task task) {
+    incoming.update(task);
+  }
+
+  @Override
   public void onProgress(Consumer<String> listener) {
     pull.onProgress(listener);
+    incoming.onProgress(listener);
   }
 
   @Override
   public CompletableFuture<Void> prepare() {
     return runLocked(() -> {
       requireWanted();
+      // The container is made after the copy. If it exists, it may have run, and its volumes must stay as they are.
+      if (incoming.isWanted() && find().isEmpty()) {
+        // A task whose image is missing fails before its data has gone all the way.
+        pull.await();
+        incoming.copy();
+      }
+      incoming.beforeCreation();
       new ContainerCreation(wanted, devices, volumes, context, pull).run();
     });
   }
@@ -131,6 +148,7 @@ final class DockerController implements TaskController {
     requireWanted();
     Container container = require();
     if (container.isNew()) {
+      incoming.beforeStart();
       startedHere = true;
       context.plugin().ifPresent(plugin -> plugin.freePorts(wanted.task()));
       context.files().ifPresent(files -> files.fill(taskId(), wanted.files(), payloads));
@@ -293,6 +311,7 @@ final class DockerController implements TaskController {
     ending = true;
     over = true;
     pull.cancel();
+    incoming.cancel();
     return runLocked(() -> {
       if (find().filter(found -> found.isOfTask(taskId())).isPresent()) {
         stop();
@@ -367,6 +386,7 @@ final class DockerController implements TaskController {
   public void close() {
     over = true;
     pull.cancel();
+    incoming.cancel();
   }
 
   /** Creates the container of a task, and before it everything that it needs. Existing objects are not changed. */

@@ -6,6 +6,7 @@ import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineInfo;
 import io.swarmd.agent.docker.engine.NetworkEvents;
 import io.swarmd.agent.docker.image.ImageExchange;
+import io.swarmd.agent.docker.move.VolumeMoves;
 import io.swarmd.agent.docker.plugin.EngineNames;
 import io.swarmd.agent.docker.plugin.NetworkPlugin;
 import io.swarmd.agent.docker.request.NetworkRequest;
@@ -16,6 +17,8 @@ import io.swarmd.agent.exec.TaskDependencies;
 import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.agent.image.ClusterImages;
 import io.swarmd.agent.image.OfferedImages;
+import io.swarmd.agent.move.OfferedVolumes;
+import io.swarmd.agent.move.OtherNodesVolumes;
 import io.swarmd.agent.network.Attachments;
 import io.swarmd.agent.network.TaskNetworks;
 import io.swarmd.api.ContainerSpec.DNSConfig;
@@ -76,7 +79,7 @@ public final class DockerExecutor implements TaskExecutor {
         engine, events, threads, new LocalNetworks(engine), taskFiles, plugin,
         prepared.flatMap(networks -> taskFiles.map(kept -> new PreparedNetworks(networks, kept))),
         EngineInfo.isPodman(engine), socket,
-        files.filter(folder -> engine.isOnThisMachine()).flatMap(this::openImages), known);
+        files.filter(folder -> engine.isOnThisMachine()).flatMap(this::openImages), new VolumeMoves(engine), known);
     plugin.ifPresent(serving -> serving.listen(events::wakeUp));
     networkEvents = plugin.map(serving -> new NetworkEvents(
         engine, threads, container -> serving.moved(container).ifPresent(events::wakeUp)));
@@ -201,6 +204,26 @@ public final class DockerExecutor implements TaskExecutor {
     return context.images().map(ImageExchange::offered);
   }
 
+  /**
+   * Lets volumes move to and from this node, if the Engine is on this machine. To be called before any task runs.
+   *
+   * @param records a lasting directory for the node's records of copies
+   */
+  public DockerExecutor movingVolumes(Path records) {
+    context.moves().open(records);
+    return this;
+  }
+
+  @Override
+  public void setVolumes(OtherNodesVolumes volumes) {
+    context.moves().setOthers(volumes);
+  }
+
+  @Override
+  public Optional<OfferedVolumes> volumes() {
+    return context.moves().offered();
+  }
+
   @Override
   public void setAttachments(Attachments attachments) {
     this.attachments = attachments;
@@ -254,6 +277,7 @@ public final class DockerExecutor implements TaskExecutor {
     networkEvents.ifPresent(NetworkEvents::close);
     context.plugin().ifPresent(NetworkPlugin::close);
     context.images().ifPresent(ImageExchange::close);
+    context.moves().close();
     engine.close();
   }
 
@@ -281,6 +305,7 @@ public final class DockerExecutor implements TaskExecutor {
       }
       context.files().ifPresent(files -> files.sweep(known::contains));
       context.images().ifPresent(ImageExchange::removeRemains);
+      context.moves().removeRemains();
       if (context.plugin().isPresent()) {
         context.networks().sweep();
       }

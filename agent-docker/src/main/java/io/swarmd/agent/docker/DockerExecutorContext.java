@@ -4,6 +4,7 @@ import io.swarmd.agent.docker.engine.ContainerEvents;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.docker.image.ImageExchange;
+import io.swarmd.agent.docker.move.VolumeMoves;
 import io.swarmd.agent.docker.plugin.NetworkPlugin;
 import io.swarmd.agent.docker.request.TaskContainer;
 import io.swarmd.model.network.NetworkTraits;
@@ -21,6 +22,7 @@ import java.util.concurrent.Executor;
  * @param probing whether health checks are run here and not by the Engine
  * @param socket replaces Docker's socket in containers that mount it; empty for the Engine's own
  * @param images exchanges images with other nodes; empty if they all come from registries
+ * @param moves exchanges volumes of sticky slots with other nodes
  * @param known ids of the tasks whose containers must be kept; thread-safe
  */
 record DockerExecutorContext(
@@ -34,6 +36,7 @@ record DockerExecutorContext(
     boolean probing,
     Optional<DockerSocket> socket,
     Optional<ImageExchange> images,
+    VolumeMoves moves,
     Set<String> known) {
 
   /** Connects a running container to virtual IPs, names and published ports; blocks. */

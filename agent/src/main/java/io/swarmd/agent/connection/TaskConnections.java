@@ -9,6 +9,7 @@ import io.swarmd.agent.access.TaskConnection;
 import io.swarmd.agent.dispatch.DispatcherConnections;
 import io.swarmd.agent.exec.TaskController;
 import io.swarmd.agent.image.OfferedImages;
+import io.swarmd.agent.move.OfferedVolumes;
 import io.swarmd.agent.worker.TaskWatcher;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.ConnectionOpened;
@@ -23,6 +24,7 @@ import io.swarmd.api.v1.OpenConnection;
 import io.swarmd.api.v1.TaskCommand;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.ToTask;
+import io.swarmd.api.v1.VolumeCall;
 import io.swarmd.csi.ControllerCalls;
 import io.swarmd.csi.NodeStorage;
 import java.io.IOException;
@@ -49,6 +51,7 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
   private final DispatcherConnections managers;
   private final NodeStorage storage;
   private final Supplier<Optional<OfferedImages>> images;
+  private final Supplier<Optional<OfferedVolumes>> volumes;
   private final Map<String, TaskController> tasks = new ConcurrentHashMap<>();
   /** The id of the task behind each open call. */
   private final Map<ManagerCall, String> openCalls = new ConcurrentHashMap<>();
@@ -56,12 +59,14 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
   /**
    * @param storage the drivers whose controllers managers may call
    * @param images returns the images that managers may read; called for each connection
+   * @param volumes the same for volumes
    */
-  public TaskConnections(
-      DispatcherConnections managers, NodeStorage storage, Supplier<Optional<OfferedImages>> images) {
+  public TaskConnections(DispatcherConnections managers, NodeStorage storage, Supplier<Optional<OfferedImages>> images,
+      Supplier<Optional<OfferedVolumes>> volumes) {
     this.managers = managers;
     this.storage = storage;
     this.images = images;
+    this.volumes = volumes;
   }
 
   /** Opens a connection; returns at once. */
@@ -87,7 +92,7 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
         : Optional.of(new LimitReached());
     openCalls.put(call, request.getTaskId());
     try {
-      new TaskTunnel(call, storage, images).run(request.getConnectionId(), access);
+      new TaskTunnel(call, storage, images, volumes).run(request.getConnectionId(), access);
     } finally {
       openCalls.remove(call);
     }
@@ -154,11 +159,14 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
     private final ManagerCall manager;
     private final NodeStorage storage;
     private final Supplier<Optional<OfferedImages>> images;
+    private final Supplier<Optional<OfferedVolumes>> volumes;
 
-    TaskTunnel(ManagerCall manager, NodeStorage storage, Supplier<Optional<OfferedImages>> images) {
+    TaskTunnel(ManagerCall manager, NodeStorage storage, Supplier<Optional<OfferedImages>> images,
+        Supplier<Optional<OfferedVolumes>> volumes) {
       this.manager = manager;
       this.storage = storage;
       this.images = images;
+      this.volumes = volumes;
     }
 
     /**
@@ -174,6 +182,8 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
           callDriver(first.get().getOpen().getDriver());
         } else if (first.isPresent() && first.get().getOpen().hasImage()) {
           answerAboutImages(first.get().getOpen().getImage());
+        } else if (first.isPresent() && first.get().getOpen().hasVolume()) {
+          sendVolume(first.get().getOpen().getVolume());
         } else if (first.isPresent()) {
           open(first.get().getOpen(), access.orElseThrow(
               () -> new IllegalStateException("this task has no process or container to connect to"))).ifPresent(this::copyInput);
@@ -196,7 +206,7 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
     /** Needs no task. The connection opens with the first byte, so that a failure before it is a refusal with the reason. */
     private void answerAboutImages(ImageCall call) throws IOException {
       OfferedImages offered = images.get().orElseThrow(() -> new IllegalStateException("this node has no images"));
-      ImageAnswer answer = new ImageAnswer();
+      Answer answer = new Answer();
       offered.answer(call, answer);
       if (!answer.opened) {
         // An empty message is an answer, too.
@@ -204,7 +214,12 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
       }
     }
 
-    private final class ImageAnswer extends OutputStream {
+    /** Needs no task. A failure ends the connection with the reason, also after the first byte. */
+    private void sendVolume(VolumeCall call) throws IOException {
+      volumes.get().orElseThrow(() -> new IllegalStateException("it has no Engine of its own now")).send(call, new Answer());
+    }
+
+    private final class Answer extends OutputStream {
 
       private boolean opened;
 
@@ -239,7 +254,7 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
           output(result, result.length);
           yield Optional.empty();
         }
-        case DRIVER, IMAGE, TO_NOT_SET -> throw new IllegalStateException(
+        case DRIVER, IMAGE, VOLUME, TO_NOT_SET -> throw new IllegalStateException(
             "this node does not support this kind of connection: upgrade its swarmd");
       };
     }

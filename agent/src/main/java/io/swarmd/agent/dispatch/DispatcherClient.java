@@ -21,12 +21,15 @@ import io.swarmd.api.UpdateTaskStatusRequest;
 import io.swarmd.api.UpdateTaskStatusResponse;
 import io.swarmd.api.UpdateVolumeStatusRequest;
 import io.swarmd.api.UpdateVolumeStatusResponse;
+import io.swarmd.api.v1.CheckOldCopyRequest;
+import io.swarmd.api.v1.CheckOldCopyResponse;
 import io.swarmd.api.v1.ConnectionRequest;
 import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.api.v1.FindImageResponse;
 import io.swarmd.api.v1.ImageBytes;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.api.v1.ReadImageRequest;
+import io.swarmd.api.v1.ReadVolumeRequest;
 import io.swarmd.api.v1.ReportUsageRequest;
 import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.WatchNetworksRequest;
@@ -107,6 +110,18 @@ public interface DispatcherClient {
   /** Reads a part of an image from another node, through this manager. */
   default Call readImage(ReadImageRequest request, StreamObserver<ImageBytes> bytes) {
     bytes.onError(Status.UNIMPLEMENTED.asRuntimeException());
+    return () -> {};
+  }
+
+  /** Reads a volume of a task from the node that has it, through this manager. */
+  default Call readVolume(ReadVolumeRequest request, StreamObserver<ImageBytes> bytes) {
+    bytes.onError(Status.UNIMPLEMENTED.asRuntimeException());
+    return () -> {};
+  }
+
+  /** Asks whether this node's copy of a slot's volume is no longer needed. */
+  default Call checkOldCopy(CheckOldCopyRequest request, StreamObserver<CheckOldCopyResponse> answer) {
+    answer.onError(Status.UNIMPLEMENTED.asRuntimeException());
     return () -> {};
   }
 

@@ -28,6 +28,8 @@ import io.swarmd.api.UpdateTaskStatusRequest;
 import io.swarmd.api.UpdateTaskStatusResponse;
 import io.swarmd.api.UpdateVolumeStatusRequest;
 import io.swarmd.api.UpdateVolumeStatusResponse;
+import io.swarmd.api.v1.CheckOldCopyRequest;
+import io.swarmd.api.v1.CheckOldCopyResponse;
 import io.swarmd.api.v1.ConnectionRequest;
 import io.swarmd.api.v1.ConnectionRequestsGrpc;
 import io.swarmd.api.v1.FindImageRequest;
@@ -39,9 +41,11 @@ import io.swarmd.api.v1.ListenForConnectionsRequest;
 import io.swarmd.api.v1.NetworksGrpc;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.api.v1.ReadImageRequest;
+import io.swarmd.api.v1.ReadVolumeRequest;
 import io.swarmd.api.v1.ReportUsageRequest;
 import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.UsageReportsGrpc;
+import io.swarmd.api.v1.VolumeMovesGrpc;
 import io.swarmd.api.v1.WatchNetworksRequest;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -66,6 +70,7 @@ public final class GrpcDispatcherClient implements DispatcherClient {
   private final ConnectionRequestsGrpc.ConnectionRequestsStub connections;
   private final ImageSourcesGrpc.ImageSourcesStub imageSources;
   private final ImagesGrpc.ImagesStub images;
+  private final VolumeMovesGrpc.VolumeMovesStub moves;
   private final UsageReportsGrpc.UsageReportsStub usage;
   private final Consumer<Boolean> closed;
   private final Set<Call> running = ConcurrentHashMap.newKeySet();
@@ -83,6 +88,7 @@ public final class GrpcDispatcherClient implements DispatcherClient {
     this.connections = ConnectionRequestsGrpc.newStub(channel).withExecutor(callbacks);
     this.imageSources = ImageSourcesGrpc.newStub(channel).withExecutor(callbacks);
     this.images = ImagesGrpc.newStub(channel).withExecutor(callbacks);
+    this.moves = VolumeMovesGrpc.newStub(channel).withExecutor(callbacks);
     this.usage = UsageReportsGrpc.newStub(channel).withExecutor(callbacks);
     this.closed = closed;
   }
@@ -156,6 +162,16 @@ public final class GrpcDispatcherClient implements DispatcherClient {
   @Override
   public Call readImage(ReadImageRequest request, StreamObserver<ImageBytes> bytes) {
     return call(request, bytes, images::read);
+  }
+
+  @Override
+  public Call readVolume(ReadVolumeRequest request, StreamObserver<ImageBytes> bytes) {
+    return call(request, bytes, moves::read);
+  }
+
+  @Override
+  public Call checkOldCopy(CheckOldCopyRequest request, StreamObserver<CheckOldCopyResponse> answer) {
+    return call(request, answer, moves::checkOldCopy);
   }
 
   @Override

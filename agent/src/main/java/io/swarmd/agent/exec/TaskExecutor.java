@@ -2,6 +2,8 @@ package io.swarmd.agent.exec;
 
 import io.swarmd.agent.image.ClusterImages;
 import io.swarmd.agent.image.OfferedImages;
+import io.swarmd.agent.move.OfferedVolumes;
+import io.swarmd.agent.move.OtherNodesVolumes;
 import io.swarmd.agent.network.Attachments;
 import io.swarmd.api.EncryptionKey;
 import io.swarmd.api.Node;
@@ -40,6 +42,14 @@ public interface TaskExecutor extends AutoCloseable {
 
   /** The images that other nodes may get from this one; empty if its tasks have none. */
   default Optional<OfferedImages> images() {
+    return Optional.empty();
+  }
+
+  /** Called once before any task runs. The argument has the volumes of other nodes. */
+  default void setVolumes(OtherNodesVolumes volumes) {}
+
+  /** The volumes that other nodes may copy from this one; empty if its tasks have none. */
+  default Optional<OfferedVolumes> volumes() {
     return Optional.empty();
   }
 

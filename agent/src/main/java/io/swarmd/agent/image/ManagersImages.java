@@ -4,14 +4,13 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.agent.dispatch.DispatcherClient;
 import io.swarmd.agent.dispatch.DispatcherConnections;
+import io.swarmd.agent.dispatch.ReceivedBytes;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.api.v1.FindImageResponse;
-import io.swarmd.api.v1.ImageBytes;
 import io.swarmd.api.v1.ReadImageRequest;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -24,8 +23,6 @@ public final class ManagersImages implements ClusterImages {
 
   /** The leader answers earlier, if only that the node is to wait. */
   private static final int FIND_SECONDS = 60;
-  /** Managers carry few images at a time, so a part may wait for its turn. A manager that is gone would be waited for forever. */
-  private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private final DispatcherConnections managers;
 
@@ -92,100 +89,6 @@ public final class ManagersImages implements ClusterImages {
       return bytes;
     } catch (RuntimeException none) {
       throw new IOException(none.getMessage(), none);
-    }
-  }
-
-  /** The bytes of a call. The next message is asked for when the last one was read. */
-  private static final class ReceivedBytes extends InputStream implements StreamObserver<ImageBytes> {
-
-    private final DispatcherClient manager;
-    private ImageBytes current = ImageBytes.getDefaultInstance();
-    private int position;
-    private boolean over;
-    private Optional<Status> failure = Optional.empty();
-
-    ReceivedBytes(DispatcherClient manager) {
-      this.manager = manager;
-    }
-
-    private boolean isRead() {
-      return position >= current.getData().size();
-    }
-
-    @Override
-    public synchronized void onNext(ImageBytes bytes) {
-      try {
-        while (!isRead() && !over) {
-          wait();
-        }
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-        over = true;
-      }
-      if (!over) {
-        current = bytes;
-        position = 0;
-        notifyAll();
-      }
-    }
-
-    @Override
-    public synchronized void onError(Throwable reason) {
-      failure = Optional.of(Status.fromThrowable(reason));
-      onCompleted();
-    }
-
-    @Override
-    public synchronized void onCompleted() {
-      over = true;
-      notifyAll();
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-    }
-
-    @Override
-    public synchronized int read(byte[] target, int offset, int length) throws IOException {
-      if (length == 0) {
-        return 0;
-      }
-      try {
-        long end = System.nanoTime() + SILENCE_NANOS;
-        for (long left = SILENCE_NANOS; isRead() && !over; left = end - System.nanoTime()) {
-          if (left <= 0) {
-            throw new IOException("nothing came for " + TimeUnit.NANOSECONDS.toMinutes(SILENCE_NANOS) + " minutes");
-          }
-          TimeUnit.NANOSECONDS.timedWait(this, left);
-        }
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-        throw new InterruptedIOException();
-      }
-      if (isRead()) {
-        if (failure.isPresent()) {
-          throw new IOException(reason(failure.get()));
-        }
-        return -1;
-      }
-      int taken = Math.min(length, current.getData().size() - position);
-      current.getData().copyTo(target, position, offset, taken);
-      position += taken;
-      notifyAll();
-      return taken;
-    }
-
-    @Override
-    public void close() {
-      boolean worked;
-      synchronized (this) {
-        worked = failure.isEmpty() || failure.get().getCode() != Status.Code.UNAVAILABLE;
-        over = true;
-        notifyAll();
-      }
-      manager.close(worked);
     }
   }
 }

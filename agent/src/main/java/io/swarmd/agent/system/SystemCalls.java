@@ -48,6 +48,20 @@ public final class SystemCalls {
     return call(CLOSE, descriptor);
   }
 
+  /** Writes to disk all that waits for the file system of a file; for all file systems if the file cannot be opened. */
+  public static void syncFileSystem(String file) throws IOException {
+    int descriptor = open(file);
+    if (descriptor < 0) {
+      new NativeFunction("sync").call();
+      return;
+    }
+    try {
+      require(call(new NativeFunction("syncfs"), descriptor), "write it to disk");
+    } finally {
+      close(descriptor);
+    }
+  }
+
   public static int rawSocket(int family, int protocol) {
     return call(SOCKET, family, SOCK_RAW | SOCK_CLOEXEC, protocol);
   }

@@ -196,7 +196,7 @@ class ManagersImagesTest {
 
   private void ask(ImageCall call, Optional<OfferedImages> offered) throws InterruptedException {
     asked = call;
-    new TaskConnections(new Managers(), NodeStorage.NONE, () -> offered)
+    new TaskConnections(new Managers(), NodeStorage.NONE, () -> offered, Optional::empty)
         .open(ConnectionRequest.newBuilder().setConnectionId("c1").build());
     assertThat(next().getConnectionId()).isEqualTo("c1");
   }

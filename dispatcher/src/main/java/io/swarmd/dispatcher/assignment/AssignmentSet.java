@@ -15,6 +15,7 @@ import io.swarmd.api.VolumePublishStatus.State;
 import io.swarmd.dispatcher.secret.ProvidedSecret;
 import io.swarmd.dispatcher.secret.ProvidedSecrets;
 import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.DockerSocketMount;
 import io.swarmd.store.StoreView;
@@ -71,7 +72,7 @@ final class AssignmentSet {
     }
     if (changed) {
       change(new Item(Task.class, task.getId()), AssignmentAction.UPDATE,
-          Assignment.newBuilder().setTask(ClusterLogins.addTo(withManagerSocket(task, view), view)).build());
+          Assignment.newBuilder().setTask(ClusterLogins.addTo(withManagerSocket(SlotVolumes.named(task), view), view)).build());
     }
   }
 

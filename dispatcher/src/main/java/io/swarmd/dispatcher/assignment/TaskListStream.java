@@ -6,6 +6,7 @@ import io.swarmd.dispatcher.stream.Outlet;
 import io.swarmd.dispatcher.stream.Refusal;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.store.StoreView;
 import java.util.Collection;
 import java.util.stream.Collectors;
@@ -68,7 +69,7 @@ public final class TaskListStream implements TaskStream {
 
   private void send() {
     waiting = 0;
-    outlet.send(TasksMessage.newBuilder().addAllTasks(tasks.all()).build());
+    outlet.send(TasksMessage.newBuilder().addAllTasks(tasks.all().stream().map(SlotVolumes::named).toList()).build());
     pace.sent();
   }
 }

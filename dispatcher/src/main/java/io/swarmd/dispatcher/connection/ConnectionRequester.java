@@ -55,7 +55,7 @@ final class ConnectionRequester {
   /** Opens a connection; empty if it was refused. */
   Optional<String> open(StoreView view, ToTask message, ConnectionEnd<FromTask> client, Caller caller) {
     OpenConnection wanted = message.getOpen();
-    if (wanted.hasDriver() || wanted.hasImage()) {
+    if (wanted.hasDriver() || wanted.hasImage() || wanted.hasVolume()) {
       return openToNode(view, message, client, caller);
     }
     Optional<Task> task = view.get(Table.TASK, wanted.getTaskId());
@@ -76,12 +76,14 @@ final class ConnectionRequester {
     return id;
   }
 
-  /** Only managers call storage drivers and ask about images, and only over their own sockets. */
+  /** Only managers call storage drivers and ask for images and volumes, and only over their own sockets. */
   private Optional<String> openToNode(StoreView view, ToTask message, ConnectionEnd<FromTask> client, Caller caller) {
     String nodeId = message.getOpen().getNodeId();
     if (!caller.isLocal()) {
       client.fail(Status.PERMISSION_DENIED.withDescription(
-          (message.getOpen().hasDriver() ? "storage drivers are" : "the images of a node are") + " for managers alone"));
+          (message.getOpen().hasDriver() ? "storage drivers are"
+              : message.getOpen().hasVolume() ? "the volumes of a node are" : "the images of a node are")
+              + " for managers alone"));
       return Optional.empty();
     }
     if (view.get(Table.NODE, nodeId).isEmpty()) {
@@ -101,7 +103,7 @@ final class ConnectionRequester {
     }
   }
 
-  /** @param taskId empty for storage drivers and images */
+  /** @param taskId empty for storage drivers, images and volumes */
   private void ask(String id, String nodeId, String taskId) {
     ConnectionRequest.Builder request = ConnectionRequest.newBuilder().setConnectionId(id).setTaskId(taskId);
     group.members().stream().filter(member -> member.raftId() == group.ownRaftId()).findFirst()

@@ -2,6 +2,7 @@ package io.swarmd.dispatcher.connection;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
+import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -12,10 +13,13 @@ import io.swarmd.api.v1.OpenConnection;
 import io.swarmd.api.v1.ReadImageRequest;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.ToTask;
+import io.swarmd.api.v1.VolumeCall;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
-/** Calls to nodes about their images, each over a connection of its own (dispatch sheet, 12.7). Thread-safe. */
+/** Calls to nodes about their images and volumes, each over a connection of its own (dispatch sheet, 12.7). Thread-safe. */
 public final class ImageConnections {
 
   private static final String LEFT = "the reader has left";
@@ -42,21 +46,34 @@ public final class ImageConnections {
    * @param over runs once nothing more will pass, also if nothing ever did
    */
   public Passing pass(ReadImageRequest part, ServerCallStreamObserver<ImageBytes> reader, Runnable over) {
-    return new Passing(part, reader, over);
+    return new Passing(opening(part.getNodeId(), ImageCall.newBuilder().setRead(part).build()), reader, over, failure -> failure);
   }
 
-  /** A part of an image on its way. The node sends more only once the reader has room. */
+  /** Passes a volume on; a failure names the node. To be called before the reader's call has returned. */
+  public void pass(String nodeId, VolumeCall call, ServerCallStreamObserver<ImageBytes> reader) {
+    new Passing(OpenConnection.newBuilder().setNodeId(nodeId).setVolume(call).build(), reader, () -> { }, failure -> {
+      Status status = Status.fromThrowable(failure);
+      // Not UNAVAILABLE, which the reader would hold against this manager.
+      return Status.FAILED_PRECONDITION.withDescription("node " + call.getNodeName() + ": "
+          + Objects.requireNonNullElse(status.getDescription(), status.getCode())).asRuntimeException();
+    }).start();
+  }
+
+  /** A volume or a part of an image on its way. The node sends more only once the reader has room. */
   public final class Passing implements ClientResponseObserver<ToTask, FromTask> {
 
-    private final ReadImageRequest part;
+    private final OpenConnection opening;
+    private final UnaryOperator<Throwable> explained;
     private final ServerCallStreamObserver<ImageBytes> reader;
     private final Runnable over;
     private ClientCallStreamObserver<ToTask> node;
     private boolean hasTaken;
     private boolean isOver;
 
-    private Passing(ReadImageRequest part, ServerCallStreamObserver<ImageBytes> reader, Runnable over) {
-      this.part = part;
+    private Passing(OpenConnection opening, ServerCallStreamObserver<ImageBytes> reader, Runnable over,
+        UnaryOperator<Throwable> explained) {
+      this.opening = opening;
+      this.explained = explained;
       this.reader = reader;
       this.over = over;
       reader.setOnReadyHandler(this::askForMore);
@@ -65,9 +82,7 @@ public final class ImageConnections {
 
     /** Has the node begin. */
     public void start() {
-      ToTask opening = ToTask.newBuilder()
-          .setOpen(opening(part.getNodeId(), ImageCall.newBuilder().setRead(part).build())).build();
-      TaskConnectionsGrpc.newStub(manager).connect(this).onNext(opening);
+      TaskConnectionsGrpc.newStub(manager).connect(this).onNext(ToTask.newBuilder().setOpen(opening).build());
       synchronized (this) {
         if (isOver) {
           node.cancel(LEFT, null);
@@ -111,7 +126,7 @@ public final class ImageConnections {
     @Override
     public void onError(Throwable failure) {
       if (end()) {
-        reader.onError(failure);
+        reader.onError(explained.apply(failure));
       }
     }
 

@@ -5,13 +5,13 @@ import io.swarmd.api.Task;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 
-/** Nodes are given images of their own tasks only. */
-final class OwnTask {
+/** Nodes are given images and volumes of their own tasks only. */
+public final class OwnTask {
 
   private OwnTask() {}
 
   /** @throws io.grpc.StatusRuntimeException if there is no such task, or it belongs to another node */
-  static Task require(String taskId, String nodeId, StoreView view) {
+  public static Task require(String taskId, String nodeId, StoreView view) {
     Task task = view.get(Table.TASK, taskId).orElseThrow(() ->
         Status.NOT_FOUND.withDescription("task " + taskId + " not found").asRuntimeException());
     if (!task.getNodeId().equals(nodeId)) {

@@ -22,6 +22,7 @@ import io.swarmd.dispatcher.connection.TaskConnectionsService;
 import io.swarmd.dispatcher.image.ImageFinder;
 import io.swarmd.dispatcher.image.ImageSourcesService;
 import io.swarmd.dispatcher.image.ImagesService;
+import io.swarmd.dispatcher.move.VolumeMovesService;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.authorization.Authorization;
 import io.swarmd.identity.certificate.NodeCredentials;
@@ -307,6 +308,7 @@ public final class Manager implements AutoCloseable {
     private final TaskConnectionsService connections;
     private final AtomicReference<Optional<ImageFinder>> imageFinder = new AtomicReference<>(Optional.empty());
     private final ImagesService images;
+    private final VolumeMovesService moves;
 
     /** @param lasting environment for parts that live as long as the manager */
     ConnectionParts(Environment environment, Environment lasting, Store store, ManagerGroup group, Path controlSocket) {
@@ -314,12 +316,13 @@ public final class Manager implements AutoCloseable {
       this.leader = ControlSocket.channel(controlSocket).build();
       this.connections = new TaskConnectionsService(lasting, store, group, leader, ConnectionLimits.standard());
       this.images = new ImagesService(store, new ImageConnections(leader));
+      this.moves = new VolumeMovesService(store, new ImageConnections(leader));
     }
 
     /** The services of both the remote port and the control socket. */
     List<BindableService> services() {
       return List.of(connections, new ConnectionRequestsService(nodeCalls::get, Thread::startVirtualThread),
-          images, new ImageSourcesService(imageFinder::get));
+          images, moves, new ImageSourcesService(imageFinder::get));
     }
 
     CommandConnections commands() {

@@ -39,6 +39,7 @@ public final class Engine implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Engine.class);
   private static final Duration CONNECT = Duration.ofSeconds(5);
   private static final int MULTIPLE_CHOICES = 300;
+  private static final int EMPTY_TAR_BYTES = 1024;
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final String address;
@@ -132,6 +133,21 @@ public final class Engine implements AutoCloseable {
         .path("/containers/create?name=" + URLEncoder.encode(name, StandardCharsets.UTF_8))
         .putHeader("Content-Type", "application/json").bodyBytes(request.toString().getBytes(StandardCharsets.UTF_8))
         .build()).path("Warnings").forEach(warning -> log.info("container {}: {}", name, warning.asText()));
+  }
+
+  /** Makes an image without files. Engines need an image for every container, even for one that never starts. */
+  public void importEmptyImage(String name) {
+    try (DockerHttpClient.Response response = open(DockerHttpClient.Request.builder().method(DockerHttpClient.Request.Method.POST)
+        .path("/images/create?fromSrc=-&repo=" + URLEncoder.encode(name, StandardCharsets.UTF_8))
+        .putHeader("Content-Type", "application/x-tar").bodyBytes(new byte[EMPTY_TAR_BYTES]).build())) {
+      for (JsonNode line : JSON.readerFor(JsonNode.class).<JsonNode>readValues(response.getBody()).readAll()) {
+        if (line.has("error")) {
+          throw new IllegalStateException(line.path("error").asText());
+        }
+      }
+    } catch (IOException broken) {
+      throw gone(broken);
+    }
   }
 
   private DockerHttpClient.Response open(DockerHttpClient.Request request) {

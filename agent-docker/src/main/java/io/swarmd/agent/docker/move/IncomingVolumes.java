@@ -1,0 +1,244 @@
+package io.swarmd.agent.docker.move;
+
+import io.swarmd.agent.docker.move.EngineVolumes.Volume;
+import io.swarmd.agent.exec.TemporaryFailure;
+import io.swarmd.api.Mount;
+import io.swarmd.api.Task;
+import io.swarmd.api.v1.ReadVolumeRequest;
+import io.swarmd.api.v1.SlotVolume;
+import io.swarmd.api.v1.VolumeBegin;
+import io.swarmd.api.v1.VolumeRecord;
+import io.swarmd.api.v1.VolumeRecord.State;
+import io.swarmd.model.sticky.SlotVolumes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gets the volumes of one task from the node that it names. Every failure is temporary: the task waits with the reason, and never
+ * starts without its data. One thread calls at a time, but any may cancel.
+ */
+public final class IncomingVolumes {
+
+  private static final Logger log = LoggerFactory.getLogger(IncomingVolumes.class);
+  private static final int MEGABYTE = 1_000_000;
+  private static final long FIRST_REPORT_NANOS = TimeUnit.SECONDS.toNanos(2);
+  /** Each report is a write of the managers. */
+  private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+  private static final long REST_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
+
+  private final Task task;
+  private final List<Mount> mounts;
+  private final VolumeMoves moves;
+  private volatile Consumer<String> progress = text -> { };
+  private volatile Optional<InputStream> reading = Optional.empty();
+  private volatile boolean hasSource;
+  private volatile boolean cancelled;
+  private Optional<TemporaryFailure> lastFailure = Optional.empty();
+  private long pauseNanos = FIRST_PAUSE_NANOS;
+  private long notBeforeNanos;
+  private long reportNanos;
+  private long bytes;
+
+  /** @param task with its templates expanded */
+  public IncomingVolumes(Task task, VolumeMoves moves) {
+    this.task = task;
+    this.mounts = task.getSpec().getContainer().getMountsList();
+    this.moves = moves;
+    this.hasSource = !task.getCopyFromNodeId().isEmpty();
+  }
+
+  public void onProgress(Consumer<String> listener) {
+    progress = listener;
+  }
+
+  /** Takes the latest version of the task: the leader may no longer want a copy. */
+  public void update(Task changed) {
+    hasSource = !changed.getCopyFromNodeId().isEmpty();
+  }
+
+  public boolean isWanted() {
+    return hasSource && mounts.stream().anyMatch(SlotVolumes::moves);
+  }
+
+  /**
+   * Returns when whole copies of all volumes are on the disk.
+   *
+   * @throws TemporaryFailure with the reason
+   * @throws CancellationException if the copy was cancelled
+   */
+  public void copy() {
+    long began = System.nanoTime();
+    if (lastFailure.isPresent() && began - notBeforeNanos < 0) {
+      throw lastFailure.get();
+    }
+    for (int i = 0; i < mounts.size(); i++) {
+      int position = i;
+      String name = mounts.get(i).getSource();
+      try {
+        if (SlotVolumes.moves(mounts.get(i))) {
+          moves.exclusively(name, () -> copy(position));
+        }
+      } catch (IOException | RuntimeException failure) {
+        requireWanted();
+        throw failed(name, failure, began);
+      }
+    }
+  }
+
+  /** Pauses for longer after a long attempt, so that a copy that always fails late does not keep disks and network busy. */
+  private TemporaryFailure failed(String name, Exception failure, long began) {
+    long now = System.nanoTime();
+    notBeforeNanos = now + pauseNanos + (bytes == 0 ? 0 : Math.min(now - began, REST_NANOS_MAX));
+    pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+    String reason = String.valueOf(failure.getMessage());
+    // Without its cause: an agent repeats a call after a timeout or a cancellation without showing why.
+    lastFailure = Optional.of(new TemporaryFailure(reason.toLowerCase(Locale.ROOT).contains("no space left on device")
+        && !reason.startsWith("node ")
+        ? "no space left on this node for volume " + name + ", after " + bytes / MEGABYTE + " MB: free some"
+        : "cannot copy volume " + name + ": " + reason));
+    return lastFailure.get();
+  }
+
+  private void copy(int position) throws IOException {
+    bytes = 0;
+    Mount mount = mounts.get(position);
+    Optional<Volume> here = moves.volumes().find(mount.getSource());
+    Optional<VolumeRecord> known = here.flatMap(moves::recordOf);
+    if (known.filter(this::isWholeCopy).isPresent()) {
+      return;
+    }
+    if (here.isPresent() && !here.get().isLocal()) {
+      throw new IOException("on this node " + EngineVolumes.NOT_LOCAL);
+    }
+    if (here.isPresent() && known.filter(this::isOfSlot).isEmpty()) {
+      throw new IOException("this node has other data under that name: save it, then run \"docker volume rm "
+          + mount.getSource() + "\" there");
+    }
+    try (InputStream parts = moves.others().read(
+        ReadVolumeRequest.newBuilder().setTaskId(task.getId()).setMount(position).build())) {
+      reading = Optional.of(parts);
+      requireWanted();
+      // What is here is removed only once the other node has begun to send.
+      VolumeStream.Reader stream = new VolumeStream.Reader(parts);
+      if (stream.begin().getAbsent() && known.filter(IncomingVolumes::hasData).isPresent()) {
+        throw new IOException("node " + stream.begin().getNodeName() + " has lost it, and this node has an older copy: "
+            + "save that, then run \"docker volume rm " + mount.getSource() + "\" there");
+      }
+      if (known.isPresent()) {
+        moves.discard(known.get());
+      }
+      receive(mount, stream);
+    } finally {
+      reading = Optional.empty();
+    }
+  }
+
+  private boolean isWholeCopy(VolumeRecord record) {
+    return record.getTaskId().equals(task.getId()) && (record.getState() == State.RECEIVED || record.getState() == State.EMPTY);
+  }
+
+  private boolean isOfSlot(VolumeRecord record) {
+    return record.getState() == State.PARTIAL
+        || (record.getVolume().getServiceId().equals(task.getServiceId()) && record.getVolume().getSlot() == task.getSlot());
+  }
+
+  private static boolean hasData(VolumeRecord record) {
+    return record.getState() == State.RECEIVED || record.getState() == State.GIVEN;
+  }
+
+  private void receive(Mount mount, VolumeStream.Reader stream) throws IOException {
+    VolumeBegin begin = stream.begin();
+    VolumeRecord partial = VolumeRecord.newBuilder().setState(State.PARTIAL).setTaskId(task.getId()).setVolume(
+        SlotVolume.newBuilder().setName(mount.getSource()).setServiceId(task.getServiceId()).setSlot(task.getSlot())).build();
+    Map<String, String> labels = new TreeMap<>(mount.getVolumeOptions().getLabelsMap());
+    labels.putAll(begin.getLabelsMap());
+    labels.put(VolumeRecords.LABEL, task.getId());
+    moves.note(partial);
+    try {
+      Volume volume = moves.volumes().create(mount.getSource(), labels);
+      if (!VolumeRecords.describes(partial, volume)) {
+        throw new IOException("another volume got its name meanwhile");
+      }
+      reportNanos = System.nanoTime() + FIRST_REPORT_NANOS;
+      if (!begin.getAbsent()) {
+        moves.volumes().write(volume, () -> counted(stream.next(), volume, begin));
+      }
+      moves.note(partial.toBuilder().setState(begin.getAbsent() ? State.EMPTY : State.RECEIVED).build());
+      log.info("volume {} came from node {}: {} bytes", volume.name(), begin.getNodeName(), bytes);
+    } catch (IOException | RuntimeException failure) {
+      // The part is of no use, and may have filled the disk.
+      try {
+        moves.discard(partial);
+      } catch (IOException | RuntimeException left) {
+        failure.addSuppressed(left);
+      }
+      throw failure;
+    }
+  }
+
+  private byte[] counted(byte[] piece, Volume volume, VolumeBegin begin) {
+    bytes += piece.length;
+    long now = System.nanoTime();
+    if (now - reportNanos >= 0) {
+      reportNanos = now + REPORT_NANOS;
+      progress.accept("volume " + volume.name() + " from " + begin.getNodeName() + ": " + bytes / MEGABYTE + " MB");
+    }
+    return piece;
+  }
+
+  private void requireWanted() {
+    if (cancelled) {
+      throw new CancellationException("the copy was cancelled");
+    }
+  }
+
+  /** For every task: it must not get the remains of a copy that broke off. */
+  public void beforeCreation() {
+    forEachVolume(moves::discardPartial);
+  }
+
+  /** For every task: its volumes must never again be taken for copies. */
+  public void beforeStart() {
+    forEachVolume(moves::use);
+  }
+
+  private interface Step {
+    void on(String volume) throws IOException;
+  }
+
+  private void forEachVolume(Step step) {
+    for (Mount mount : mounts) {
+      try {
+        if (mount.getType() == Mount.Type.VOLUME) {
+          step.on(mount.getSource());
+        }
+      } catch (IOException | RuntimeException failure) {
+        throw new TemporaryFailure("volume " + mount.getSource() + " is not ready: " + failure.getMessage(), failure);
+      }
+    }
+  }
+
+  /** Ends a running copy, and lets no other begin. */
+  public void cancel() {
+    cancelled = true;
+    reading.ifPresent(parts -> {
+      try {
+        parts.close();
+      } catch (IOException closed) {
+        log.debug("the copy of a volume had ended", closed);
+      }
+    });
+  }
+}

@@ -1,0 +1,284 @@
+package io.swarmd.agent.docker.move;
+
+import io.swarmd.agent.docker.engine.Engine;
+import io.swarmd.agent.docker.move.EngineVolumes.Volume;
+import io.swarmd.agent.move.OfferedVolumes;
+import io.swarmd.agent.move.OtherNodesVolumes;
+import io.swarmd.api.v1.SlotVolume;
+import io.swarmd.api.v1.VolumeBegin;
+import io.swarmd.api.v1.VolumeCall;
+import io.swarmd.api.v1.VolumeRecord;
+import io.swarmd.api.v1.VolumeRecord.State;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives volumes to other nodes, keeps the records of copies, and deletes old ones. It keeps apart what must not happen to one
+ * volume at a time: a copy that comes in, a deletion, and the start of a task. Thread-safe.
+ */
+public final class VolumeMoves implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(VolumeMoves.class);
+  private static final Duration KEPT = Duration.ofDays(1);
+  /** More would only share the disk, and hold up the managers that pass them on. */
+  private static final int SENT_AT_ONCE = 2;
+  private static final int TURN_SECONDS = 60;
+
+  private final Engine engine;
+  private final EngineVolumes volumes;
+  private final Duration kept;
+  private final Semaphore turns = new Semaphore(SENT_AT_ONCE, true);
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("old-volumes").factory());
+  /** Volumes that are being written or deleted. */
+  private final Set<String> claimed = new HashSet<>();
+  /** The volume of each copy that is being sent and is still valid. */
+  private final Map<Object, String> sending = new HashMap<>();
+  private final Map<String, Future<?>> deletions = new HashMap<>();
+  private volatile Optional<VolumeRecords> records = Optional.empty();
+  private volatile Optional<OtherNodesVolumes> others = Optional.empty();
+
+  public VolumeMoves(Engine engine) {
+    this(engine, KEPT);
+  }
+
+  /** @param kept how long an old copy stays, from its making or the start of this process */
+  public VolumeMoves(Engine engine, Duration kept) {
+    this.engine = engine;
+    this.volumes = new EngineVolumes(engine);
+    this.kept = kept;
+  }
+
+  /** Reads the records. No volume moves without them, nor with an Engine of another machine. */
+  public void open(Path directory) {
+    if (engine.isOnThisMachine()) {
+      records = Optional.of(new VolumeRecords(directory));
+      records().all().forEach(this::deleteLater);
+    }
+  }
+
+  public void setOthers(OtherNodesVolumes given) {
+    others = Optional.of(given);
+  }
+
+  public Optional<OfferedVolumes> offered() {
+    return records.map(any -> this::send);
+  }
+
+  /** Removes the containers that copies have left which ended with an earlier process. */
+  public void removeRemains() {
+    if (records.isPresent()) {
+      volumes.removeHelpers();
+    }
+  }
+
+  EngineVolumes volumes() {
+    return volumes;
+  }
+
+  VolumeRecords records() {
+    return records.orElseThrow(() -> new IllegalStateException("the Engine of this node is on another machine"));
+  }
+
+  OtherNodesVolumes others() {
+    return others.orElseThrow(() -> new IllegalStateException("this node knows no manager"));
+  }
+
+  /** Work on one volume. */
+  interface Work {
+    void run() throws IOException;
+  }
+
+  /** Runs work that writes or deletes a volume, unless other such work runs. */
+  void exclusively(String name, Work work) throws IOException {
+    synchronized (this) {
+      requireUnclaimed(name);
+      claimed.add(name);
+      sending.values().removeIf(name::equals);
+    }
+    try {
+      work.run();
+    } finally {
+      synchronized (this) {
+        claimed.remove(name);
+      }
+    }
+  }
+
+  private void requireUnclaimed(String name) throws IOException {
+    if (claimed.contains(name)) {
+      throw new IOException("this node is writing or deleting a copy of it");
+    }
+  }
+
+  /** The record of an existing volume; empty if it has none. */
+  Optional<VolumeRecord> recordOf(Volume volume) {
+    return records().find(volume.name()).filter(record -> VolumeRecords.describes(record, volume));
+  }
+
+  /** Writes a record, and begins the time for which its volume is kept. */
+  void note(VolumeRecord record) throws IOException {
+    records().put(record);
+    deleteLater(record);
+  }
+
+  /** Removes a volume if its record is about it, and the record. The caller has claimed it. */
+  void discard(VolumeRecord record) throws IOException {
+    String name = record.getVolume().getName();
+    if (volumes.find(name).filter(found -> VolumeRecords.describes(record, found)).isPresent()) {
+      volumes.remove(record.getVolume());
+    }
+    forget(name);
+  }
+
+  private synchronized void forget(String name) throws IOException {
+    records().remove(name);
+    Optional.ofNullable(deletions.remove(name)).ifPresent(deletion -> deletion.cancel(false));
+  }
+
+  /** Removes the remains of a copy that broke off, so that no task takes them for its data. */
+  void discardPartial(String name) throws IOException {
+    if (partial(name).isPresent()) {
+      exclusively(name, () -> {
+        Optional<VolumeRecord> record = partial(name);
+        if (record.isPresent()) {
+          discard(record.get());
+        }
+      });
+    }
+  }
+
+  private Optional<VolumeRecord> partial(String name) {
+    return records.flatMap(all -> all.find(name)).filter(record -> record.getState() == State.PARTIAL);
+  }
+
+  /** A task is about to start with the volume: it is no copy any more, and what is being sent of it is outdated. */
+  synchronized void use(String name) throws IOException {
+    if (records.isPresent()) {
+      requireUnclaimed(name);
+      if (partial(name).isPresent()) {
+        throw new IOException("this node has only a part of it");
+      }
+      sending.values().removeIf(name::equals);
+      forget(name);
+    }
+  }
+
+  private void send(VolumeCall call, OutputStream parts) throws IOException {
+    try {
+      if (!turns.tryAcquire(TURN_SECONDS, TimeUnit.SECONDS)) {
+        throw new IOException("it sends other volumes first");
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new IOException("it is stopping", interrupted);
+    }
+    Object copy = new Object();
+    try {
+      synchronized (this) {
+        requireUnclaimed(call.getVolume().getName());
+        sending.put(copy, call.getVolume().getName());
+      }
+      send(call, parts, copy);
+    } finally {
+      turns.release();
+      synchronized (this) {
+        sending.remove(copy);
+      }
+    }
+  }
+
+  private void send(VolumeCall call, OutputStream parts, Object copy) throws IOException {
+    SlotVolume wanted = call.getVolume();
+    VolumeBegin.Builder begin = VolumeBegin.newBuilder().setNodeName(call.getNodeName());
+    Optional<Volume> found = volumes.find(wanted.getName());
+    if (found.isEmpty()) {
+      new VolumeStream.Writer(parts, begin.setAbsent(true).build()).end();
+      return;
+    }
+    Volume volume = found.get();
+    if (!volume.isLocal()) {
+      throw new IOException(EngineVolumes.NOT_LOCAL);
+    }
+    if (recordOf(volume).filter(record -> record.getState() == State.PARTIAL).isPresent()) {
+      throw new IOException("it has only a part of the volume");
+    }
+    requireUnused(volume);
+    VolumeStream.Writer stream = new VolumeStream.Writer(parts, begin.putAllLabels(volume.labels()).build());
+    volumes.read(volume, stream);
+    requireUnused(volume);
+    String createdAt = volumes.find(volume.name()).orElseThrow(() -> new IOException("the volume was removed")).createdAt();
+    synchronized (this) {
+      if (!sending.containsKey(copy)) {
+        throw new IOException("a task has used the volume meanwhile");
+      }
+      // Before the end mark: once the other node has that, the slot may come back and need the record.
+      try {
+        note(VolumeRecord.newBuilder().setVolume(wanted).setState(State.GIVEN).setTaskId(call.getTaskId())
+            .setCreatedAt(createdAt).build());
+      } catch (IOException unwritten) {
+        log.warn("volume {} stays until a user removes it, as its record was not written: {}", volume.name(),
+            unwritten.getMessage());
+      }
+    }
+    stream.end();
+    log.info("volume {} was sent to the node of task {}", volume.name(), call.getTaskId());
+  }
+
+  private void requireUnused(Volume volume) throws IOException {
+    for (EngineVolumes.User user : volumes.users(volume.name())) {
+      if (user.runs()) {
+        throw new IOException("container " + user.name() + " runs with the volume: stop it");
+      }
+    }
+  }
+
+  private synchronized void deleteLater(VolumeRecord record) {
+    if (!timer.isShutdown() && isCurrent(record)) {
+      Optional.ofNullable(deletions.put(record.getVolume().getName(),
+          timer.schedule(() -> deleteIfOld(record), kept.toMillis(), TimeUnit.MILLISECONDS)))
+          .ifPresent(earlier -> earlier.cancel(false));
+    }
+  }
+
+  private boolean isCurrent(VolumeRecord record) {
+    return records().find(record.getVolume().getName()).equals(Optional.of(record));
+  }
+
+  private void deleteIfOld(VolumeRecord record) {
+    String name = record.getVolume().getName();
+    try {
+      if (volumes.find(name).isEmpty() || others().isStoredElsewhere(record.getVolume())) {
+        exclusively(name, () -> {
+          // A task may have started, or another copy may have come, while the managers answered.
+          if (isCurrent(record)) {
+            discard(record);
+            log.info("this node no longer keeps an old copy of volume {}", name);
+          }
+        });
+      }
+    } catch (IOException | RuntimeException failure) {
+      log.warn("the old copy of volume {} stays for now: {}", name, failure.getMessage());
+    }
+    deleteLater(record);
+  }
+
+  @Override
+  public synchronized void close() {
+    timer.shutdownNow();
+  }
+}

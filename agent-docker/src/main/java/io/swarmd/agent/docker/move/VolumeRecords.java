@@ -1,0 +1,99 @@
+package io.swarmd.agent.docker.move;
+
+import io.swarmd.api.v1.VolumeRecord;
+import io.swarmd.identity.file.DurableFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The node's records of copies, a file for each volume. A change is on the disk when its call returns. */
+final class VolumeRecords {
+
+  /** On a volume that came in: the task that it was copied for. */
+  static final String LABEL = "swarmd.copied-for";
+
+  private static final Logger log = LoggerFactory.getLogger(VolumeRecords.class);
+
+  private final Path directory;
+  private final Map<String, VolumeRecord> records = new ConcurrentHashMap<>();
+
+  VolumeRecords(Path directory) {
+    this.directory = directory;
+    if (Files.isDirectory(directory)) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "[0-9a-f]*")) {
+        files.forEach(this::load);
+      } catch (IOException failure) {
+        throw new UncheckedIOException("cannot read " + directory, failure);
+      }
+    }
+  }
+
+  private void load(Path file) {
+    try {
+      VolumeRecord record = VolumeRecord.parseFrom(Files.readAllBytes(file));
+      records.put(record.getVolume().getName(), record);
+    } catch (IOException unreadable) {
+      log.warn("{} is not readable, so its volume is neither replaced nor deleted: {}", file, unreadable.getMessage());
+    }
+  }
+
+  /** Whether the record is about this volume, and not about an earlier one of its name. */
+  static boolean describes(VolumeRecord record, EngineVolumes.Volume volume) {
+    return record.getState() == VolumeRecord.State.GIVEN ? record.getCreatedAt().equals(volume.createdAt())
+        : record.getTaskId().equals(volume.labels().get(LABEL));
+  }
+
+  List<VolumeRecord> all() {
+    return List.copyOf(records.values());
+  }
+
+  Optional<VolumeRecord> find(String volume) {
+    return Optional.ofNullable(records.get(volume));
+  }
+
+  void put(VolumeRecord record) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      Files.createDirectories(directory);
+      sync(directory.toAbsolutePath().getParent());
+    }
+    try {
+      DurableFile.write(file(record.getVolume().getName()), record.toByteArray(), DurableFile.PRIVATE);
+    } catch (IOException failure) {
+      // The file may be there all the same. This record describes no volume, but has it removed before a task starts.
+      records.putIfAbsent(record.getVolume().getName(), record.toBuilder().clearTaskId().clearCreatedAt()
+          .setState(VolumeRecord.State.GIVEN).build());
+      throw failure;
+    }
+    records.put(record.getVolume().getName(), record);
+  }
+
+  void remove(String volume) throws IOException {
+    if (records.containsKey(volume)) {
+      Files.deleteIfExists(file(volume));
+      sync(directory);
+      records.remove(volume);
+    }
+  }
+
+  private static void sync(Path directory) throws IOException {
+    try (FileChannel channel = FileChannel.open(directory)) {
+      channel.force(true);
+    }
+  }
+
+  /** Names of volumes come from users, and may be too long for a file or lead out of the directory. */
+  private Path file(String volume) {
+    return directory.resolve(HexFormat.of().formatHex(VolumeStream.sha256().digest(volume.getBytes(StandardCharsets.UTF_8))));
+  }
+}

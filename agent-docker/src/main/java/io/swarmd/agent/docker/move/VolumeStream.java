@@ -1,0 +1,134 @@
+package io.swarmd.agent.docker.move;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.swarmd.api.v1.VolumeBegin;
+import io.swarmd.api.v1.VolumeEnd;
+import io.swarmd.api.v1.VolumePart;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+
+/** A volume between two nodes: a beginning, a tar archive in pieces, and an end mark with the checksum. */
+final class VolumeStream {
+
+  static final int PIECE_BYTES = 128 << 10;
+
+  private static final int PART_BYTES_MAX = 1 << 20;
+  /** A tar archive ends with two blocks of zeros. */
+  private static final int TAR_END_BYTES = 1024;
+  private static final int TAR_BLOCK_BYTES = 512;
+
+  private VolumeStream() {}
+
+  static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  /** Writes the parts of one volume, each in one call. */
+  static final class Writer {
+
+    private final OutputStream parts;
+    private final MessageDigest digest = sha256();
+
+    Writer(OutputStream parts, VolumeBegin begin) throws IOException {
+      this.parts = parts;
+      write(VolumePart.newBuilder().setBegin(begin));
+    }
+
+    /** @throws IOException also if the archive stops early, which an Engine does not always report */
+    void archive(InputStream tar) throws IOException {
+      byte[] piece = new byte[PIECE_BYTES];
+      long size = 0;
+      long lastZeros = 0;
+      for (int length; (length = tar.readNBytes(piece, 0, piece.length)) > 0; size += length) {
+        int zeros = 0;
+        while (zeros < length && piece[length - 1 - zeros] == 0) {
+          zeros++;
+        }
+        lastZeros = zeros == length ? lastZeros + zeros : zeros;
+        digest.update(piece, 0, length);
+        write(VolumePart.newBuilder().setData(ByteString.copyFrom(piece, 0, length)));
+      }
+      if (lastZeros < TAR_END_BYTES || size % TAR_BLOCK_BYTES != 0) {
+        throw new IOException("the Engine stopped while it read the volume");
+      }
+    }
+
+    void end() throws IOException {
+      write(VolumePart.newBuilder().setEnd(VolumeEnd.newBuilder().setSha256(ByteString.copyFrom(digest.digest()))));
+    }
+
+    private void write(VolumePart.Builder part) throws IOException {
+      byte[] bytes = part.build().toByteArray();
+      parts.write(ByteBuffer.allocate(Integer.BYTES + bytes.length).putInt(bytes.length).put(bytes).array());
+    }
+  }
+
+  /** Reads the parts of one volume. */
+  static final class Reader {
+
+    private final InputStream parts;
+    private final MessageDigest digest = sha256();
+    private final VolumeBegin begin;
+
+    Reader(InputStream parts) throws IOException {
+      this.parts = parts;
+      VolumePart first = read();
+      if (!first.hasBegin()) {
+        throw damaged();
+      }
+      this.begin = first.getBegin();
+    }
+
+    VolumeBegin begin() {
+      return begin;
+    }
+
+    /** Returns the next piece of the archive, or no bytes once the end mark has come with the right checksum. */
+    byte[] next() throws IOException {
+      VolumePart part = read();
+      if (!part.getData().isEmpty()) {
+        byte[] piece = part.getData().toByteArray();
+        digest.update(piece);
+        return piece;
+      }
+      if (!Arrays.equals(part.getEnd().getSha256().toByteArray(), digest.digest())) {
+        throw damaged();
+      }
+      return new byte[0];
+    }
+
+    private VolumePart read() throws IOException {
+      int length = ByteBuffer.wrap(read(Integer.BYTES)).getInt();
+      if (length < 0 || length > PART_BYTES_MAX) {
+        throw damaged();
+      }
+      try {
+        return VolumePart.parseFrom(read(length));
+      } catch (InvalidProtocolBufferException unreadable) {
+        throw new IOException(damaged().getMessage(), unreadable);
+      }
+    }
+
+    private byte[] read(int length) throws IOException {
+      byte[] bytes = parts.readNBytes(length);
+      if (bytes.length < length) {
+        throw new IOException("the copy broke off");
+      }
+      return bytes;
+    }
+
+    private static IOException damaged() {
+      return new IOException("the data was damaged on its way");
+    }
+  }
+}

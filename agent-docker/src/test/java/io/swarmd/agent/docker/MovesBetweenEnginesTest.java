@@ -1,0 +1,312 @@
+package io.swarmd.agent.docker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.Duration;
+import io.swarmd.agent.database.MemoryTaskDatabase;
+import io.swarmd.agent.docker.move.VolumeMoves;
+import io.swarmd.agent.engine.Engine;
+import io.swarmd.agent.engine.EngineImage;
+import io.swarmd.agent.engine.Folder;
+import io.swarmd.agent.engine.Machine;
+import io.swarmd.agent.move.OtherNodesVolumes;
+import io.swarmd.api.Mount;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.ReadVolumeRequest;
+import io.swarmd.api.v1.SlotVolume;
+import io.swarmd.api.v1.VolumeCall;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.SequenceInputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Volumes follow their slot between the Engines a and b; the test is the manager. If {@code OTHER_ENGINE} names a later Engine,
+ * that is b.
+ */
+@Timeout(300)
+class MovesBetweenEnginesTest implements OtherNodesVolumes {
+
+  private static final String FILL = """
+      mkdir -p deep/er empty; head -c 3000000 /dev/urandom > deep/er/big; echo hidden > .dot
+      echo long > $(printf 'n%.0s' {1..200})
+      echo bytes > $'not-utf8-\\xff'; ln .dot hard; ln -s /nowhere soft; mkfifo pipe; mknod null c 1 3; truncate -s 1M sparse
+      chown -hR 70:71 .; chown 1234:0 deep; chmod 710 .; chmod 4750 .dot; chmod 1777 empty
+      find . -exec touch -h -d @1000000000 {} +""";
+  private static final String LIST = """
+      find . -printf '%p %y %U:%G %m %n %l %Ts\\n' | LC_ALL=C sort | cat -v
+      find . -type f -exec sha256sum {} + | LC_ALL=C sort | cat -v""";
+  private static final Map<String, Engine> ENGINES = new ConcurrentHashMap<>();
+  private static Folder folder;
+  private static int made;
+
+  private final Map<String, DockerExecutor> executors = new ConcurrentHashMap<>();
+  private final Map<String, DockerNode> nodes = new ConcurrentHashMap<>();
+  private final Map<String, Task> tasks = new ConcurrentHashMap<>();
+  private final AtomicInteger reads = new AtomicInteger();
+  private final AtomicInteger questions = new AtomicInteger();
+  private final String volume = "data" + ++made;
+  private volatile Function<byte[], InputStream> way = ByteArrayInputStream::new;
+  private volatile boolean storedElsewhere;
+
+  @BeforeAll
+  static void startEngines() throws IOException {
+    Machine.needPrograms();
+    folder = Folder.create();
+    Map.of("a", List.of("dockerd"), "b", Engine.program()).entrySet().parallelStream().forEach(each -> {
+      Machine machine = Machine.start(each.getKey(), folder.path());
+      Engine engine = new Engine(machine, folder.path().resolve(each.getKey()), each.getValue());
+      ENGINES.put(each.getKey(), engine);
+      EngineImage.importInto(engine);
+    });
+  }
+
+  @AfterAll
+  static void stopEngines() throws IOException {
+    if (folder != null) {
+      ENGINES.values().forEach(Engine::close);
+      ENGINES.values().forEach(engine -> engine.machine().close());
+      folder.close();
+    }
+  }
+
+  @BeforeEach
+  void startNodes() {
+    ENGINES.keySet().forEach(this::start);
+  }
+
+  @AfterEach
+  void stopNodes() {
+    nodes.values().forEach(DockerNode::close);
+  }
+
+  private void start(String node) {
+    start(node, new MemoryTaskDatabase());
+  }
+
+  private void start(String node, MemoryTaskDatabase database) {
+    DockerExecutor executor = DockerExecutor.open(ENGINES.get(node).address(), node + volume).movingVolumes(records(node));
+    executor.setVolumes(this);
+    executors.put(node, executor);
+    nodes.put(node, new DockerNode(executor, database));
+  }
+
+  private void restart(String node) {
+    nodes.get(node).close();
+    start(node, nodes.get(node).database());
+  }
+
+  private Path records(String node) {
+    return folder.path().resolve("records").resolve(node + volume);
+  }
+
+  @Override
+  public InputStream read(ReadVolumeRequest request) throws IOException {
+    reads.incrementAndGet();
+    Task task = tasks.get(request.getTaskId());
+    ByteArrayOutputStream parts = new ByteArrayOutputStream();
+    executors.get(task.getCopyFromNodeId()).volumes().orElseThrow().send(VolumeCall.newBuilder().setTaskId(task.getId())
+        .setNodeName(task.getCopyFromNodeId()).setVolume(SlotVolume.newBuilder().setName(volume)
+            .setServiceId(task.getServiceId()).setSlot(task.getSlot())).build(), parts);
+    return way.apply(parts.toByteArray());
+  }
+
+  @Override
+  public boolean isStoredElsewhere(SlotVolume asked) {
+    questions.incrementAndGet();
+    return storedElsewhere;
+  }
+
+  /** Assigns a task whose volume is mounted where the image has files of its own. */
+  private Task.Builder assign(String node, String from, String line) {
+    Task.Builder task = TestTasks.task("move" + ++made, container -> container.setImage(EngineImage.NAME)
+        .addCommand("sh").addArgs("-c").addArgs(line).setStopGracePeriod(Duration.getDefaultInstance())
+        .addMounts(Mount.newBuilder().setType(Mount.Type.VOLUME).setSource(volume).setTarget("/etc")))
+        .setNodeId(node + volume).setCopyFromNodeId(from);
+    tasks.put(task.getId(), task.build());
+    nodes.get(node).assign(task);
+    return task;
+  }
+
+  private Task.Builder assign(String node, String from) {
+    return assign(node, from, ":");
+  }
+
+  private void completes(String node, Task.Builder task) {
+    nodes.get(node).await(task, TaskState.COMPLETE);
+  }
+
+  private void waits(String node, Task.Builder task, String reason) {
+    await().atMost(RealEngine.TIMEOUT).untilAsserted(() -> assertThat(nodes.get(node).status(task).getErr()).contains(reason));
+    assertThat(nodes.get(node).status(task).getState()).isEqualTo(TaskState.PREPARING);
+  }
+
+  private Path volumes(String node) {
+    return folder.path().resolve(node).resolve("root/volumes");
+  }
+
+  private String in(String node, String lines) {
+    return ENGINES.get(node).machine().run("bash", "-ec", "cd " + volumes(node).resolve(volume) + "/_data\n" + lines).orFail();
+  }
+
+  /** The Engine makes the first three files for every container that mounts a volume at /etc. */
+  private String filled(String node) {
+    ENGINES.get(node).docker("volume", "create", "--label", "owner=us", volume).orFail();
+    return in(node, "touch hosts hostname resolv.conf\n" + FILL + "\n" + LIST);
+  }
+
+  private boolean has(String node) {
+    return ENGINES.get(node).docker("volume", "inspect", volume).succeeded();
+  }
+
+  @Test
+  @Tag("looks-after-itself-38")
+  void volumeArrivesAsItWasAndReturnsOverItsOldCopy() {
+    String before = filled("a");
+    Task.Builder first = assign("a", "", "sleep 1000");
+    nodes.get("a").await(first, TaskState.RUNNING);
+    Task.Builder second = assign("b", "a");
+    waits("b", second, "container web.1." + first.getId() + " runs with the volume");
+    nodes.get("a").shutDown(first);
+    completes("b", second);
+    assertThat(in("b", LIST)).isEqualTo(before).isEqualTo(in("a", LIST))
+        .contains("./hard f 70:71 4750 2").doesNotContain("passwd");
+    assertThat(ENGINES.get("b").docker("volume", "inspect", "-f", "{{.Labels.owner}}", volume).orFail()).isEqualTo("us");
+
+    String changed = in("b", "rm -r deep; echo new > new; touch -d @1000000001 . new\n" + LIST);
+    restart("a");
+    completes("a", assign("a", "b"));
+    assertThat(in("a", LIST)).isEqualTo(changed);
+    for (Engine engine : ENGINES.values()) {
+      assertThat(engine.docker("ps", "-a").orFail() + engine.docker("images", "-a").orFail())
+          .doesNotContain("swarmd-volume-copy");
+    }
+  }
+
+  @Test
+  @Tag("looks-after-itself-39")
+  void taskWaitsThroughEveryFaultOfTheCopy() throws InterruptedException {
+    String before = filled("a");
+    way = parts -> new ByteArrayInputStream(parts, 0, parts.length - 40);
+    Task.Builder task = assign("b", "a");
+    waits("b", task, "cannot copy volume " + volume + ": the copy broke off");
+    way = parts -> {
+      parts[2_000_000] ^= 1;
+      return new ByteArrayInputStream(parts);
+    };
+    waits("b", task, "the data was damaged on its way");
+
+    CountDownLatch halfway = new CountDownLatch(1);
+    way = parts -> stuckHalfway(parts, halfway);
+    halfway.await();
+    way = ByteArrayInputStream::new;
+    assertThat(has("b")).isTrue();
+    restart("b");
+    completes("b", task);
+    assertThat(in("b", LIST)).isEqualTo(before).isEqualTo(in("a", LIST));
+  }
+
+  /** Sends half of the parts, and then nothing until it is closed. */
+  private static InputStream stuckHalfway(byte[] parts, CountDownLatch halfway) {
+    return new SequenceInputStream(new ByteArrayInputStream(parts, 0, parts.length / 2), new InputStream() {
+      private final CountDownLatch closed = new CountDownLatch(1);
+
+      @Override
+      public int read(byte[] bytes, int offset, int length) throws IOException {
+        return read();
+      }
+
+      @Override
+      public int read() throws IOException {
+        halfway.countDown();
+        try {
+          closed.await();
+        } catch (InterruptedException interrupted) {
+          Thread.currentThread().interrupt();
+        }
+        throw new InterruptedIOException();
+      }
+
+      @Override
+      public void close() {
+        closed.countDown();
+      }
+    });
+  }
+
+  @Test
+  void fullDiskIsNamed() {
+    filled("a");
+    Machine machine = ENGINES.get("b").machine();
+    machine.run("mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", volumes("b").toString()).orFail();
+    Task.Builder task = assign("b", "a");
+    try {
+      waits("b", task, "no space left on this node for volume " + volume);
+    } finally {
+      nodes.get("b").shutDown(task);
+      nodes.get("b").await(task, TaskState.SHUTDOWN);
+      machine.run("umount", "-l", volumes("b").toString()).orFail();
+    }
+  }
+
+  @Test
+  void dataThatATaskHasUsedIsNeverCopiedOver() {
+    filled("a");
+    Task.Builder moved = assign("b", "a", "echo written > /etc/new");
+    completes("b", moved);
+    // An agent that has lost the task's status prepares it again.
+    nodes.get("b").controller(moved).prepare().join();
+    assertThat(reads).hasValue(1);
+    waits("b", assign("b", "a"), "this node has other data under that name: save it, then run \"docker volume rm " + volume);
+    assertThat(in("b", "cat new")).isEqualTo("written");
+
+    // The node gave the volume away, but the slot ran there again.
+    completes("a", assign("a", "", "echo later > /etc/hard"));
+    restart("a");
+    waits("a", assign("a", "b"), "this node has other data under that name");
+    assertThat(in("a", "cat hard")).isEqualTo("later");
+    assertThat(reads).hasValue(1);
+  }
+
+  @Test
+  void volumeThatWasNeverMadeBeginsAsANewOne() {
+    completes("b", assign("b", "a"));
+    assertThat(in("b", "cat passwd")).contains("plain");
+    assertThat(has("a")).isFalse();
+  }
+
+  @Test
+  void oldCopyStaysUntilTheManagersConfirmTheNewPlace() {
+    String before = filled("a");
+    completes("a", assign("a", ""));
+    completes("b", assign("b", "a"));
+    try (var engine = new io.swarmd.agent.docker.engine.Engine(ENGINES.get("a").address());
+        VolumeMoves afterADay = new VolumeMoves(engine, java.time.Duration.ofMillis(50))) {
+      afterADay.setOthers(this);
+      afterADay.open(records("a"));
+      await().atMost(RealEngine.TIMEOUT).until(() -> questions.get() > 1);
+      assertThat(in("a", LIST)).isEqualTo(before);
+      storedElsewhere = true;
+      await().atMost(RealEngine.TIMEOUT).until(() -> !has("a"));
+    }
+    assertThat(records("b")).isEmptyDirectory();
+  }
+}

@@ -1,0 +1,2 @@
+/** Volumes that follow a sticky slot from node to node. */
+package io.swarmd.agent.move;

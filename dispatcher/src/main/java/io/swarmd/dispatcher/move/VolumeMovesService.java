@@ -1,0 +1,115 @@
+package io.swarmd.dispatcher.move;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.swarmd.api.Mount;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeStatus;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.CheckOldCopyRequest;
+import io.swarmd.api.v1.CheckOldCopyResponse;
+import io.swarmd.api.v1.ImageBytes;
+import io.swarmd.api.v1.ReadVolumeRequest;
+import io.swarmd.api.v1.SlotVolume;
+import io.swarmd.api.v1.VolumeCall;
+import io.swarmd.api.v1.VolumeMovesGrpc;
+import io.swarmd.dispatcher.connection.ImageConnections;
+import io.swarmd.dispatcher.image.OwnTask;
+import io.swarmd.identity.Caller;
+import io.swarmd.model.expansion.TaskTemplates;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.sticky.SlotVolumes;
+import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.store.Index;
+import io.swarmd.store.Store;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import java.util.List;
+
+/** The VolumeMoves service, on every manager. */
+public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBase {
+
+  private final Store store;
+  private final ImageConnections nodes;
+
+  public VolumeMovesService(Store store, ImageConnections nodes) {
+    this.store = store;
+    this.nodes = nodes;
+  }
+
+  @Override
+  public void read(ReadVolumeRequest request, StreamObserver<ImageBytes> answer) {
+    StoreView view = store.view();
+    try {
+      Task task = OwnTask.require(request.getTaskId(), Caller.current().nodeId(), view);
+      nodes.pass(task.getCopyFromNodeId(), callFor(task, request.getMount(), view),
+          (ServerCallStreamObserver<ImageBytes>) answer);
+    } catch (StatusRuntimeException refused) {
+      answer.onError(refused);
+    }
+  }
+
+  /**
+   * What the task's source is asked. The name of the volume comes from the store, never from the node that wants it.
+   *
+   * @throws StatusRuntimeException if the task may not have the volume, or cannot get it now
+   */
+  static VolumeCall callFor(Task task, int mount, StoreView view) {
+    if (task.getCopyFromNodeId().isEmpty() || TaskStates.desired(task) > TaskState.RUNNING_VALUE
+        || TaskStates.observed(task) > TaskState.READY_VALUE) {
+      throw Status.PERMISSION_DENIED.withDescription("task " + task.getId() + " waits for no copy").asRuntimeException();
+    }
+    Node source = view.get(Table.NODE, task.getCopyFromNodeId())
+        .orElseThrow(() -> refusal("node " + task.getCopyFromNodeId() + ", which has it, was removed"));
+    String name = NodeName.of(source);
+    if (source.getStatus().getState() == NodeStatus.State.DOWN) {
+      throw refusal("node " + name + ", which has it, is down");
+    }
+    if (!Sticky.copies(source)) {
+      throw refusal("node " + name + ", which has it, is a Docker Engine without swarmd");
+    }
+    List<Mount> mounts = TaskTemplates.expand(SlotVolumes.named(task).toBuilder().setNodeId(source.getId()).build(),
+        source.getDescription()).getSpec().getContainer().getMountsList();
+    if (mount < 0 || mount >= mounts.size() || !SlotVolumes.moves(mounts.get(mount))) {
+      throw Status.INVALID_ARGUMENT.withDescription("mount " + Integer.toUnsignedString(mount) + " is no volume that moves")
+          .asRuntimeException();
+    }
+    return VolumeCall.newBuilder().setTaskId(task.getId()).setNodeName(name).setVolume(SlotVolume.newBuilder()
+        .setName(mounts.get(mount).getSource()).setServiceId(task.getServiceId()).setSlot(task.getSlot())).build();
+  }
+
+  private static StatusRuntimeException refusal(String text) {
+    return Status.FAILED_PRECONDITION.withDescription(text).asRuntimeException();
+  }
+
+  @Override
+  public void checkOldCopy(CheckOldCopyRequest request, StreamObserver<CheckOldCopyResponse> answer) {
+    String caller = Caller.current().nodeId();
+    store.readBarrier().thenApply(current -> isStoredElsewhere(request.getVolume(), caller, store.view()))
+        .whenComplete((elsewhere, failure) -> {
+          if (failure == null) {
+            answer.onNext(CheckOldCopyResponse.newBuilder().setStoredElsewhere(elsewhere).build());
+            answer.onCompleted();
+          } else {
+            answer.onError(Status.UNAVAILABLE.withDescription("no leader confirms this manager's state").asRuntimeException());
+          }
+        });
+  }
+
+  /**
+   * Whether a node's copy is no longer needed. While the node with the data is lost, the old copy is all that is left. While the
+   * slot has a task on the asking node, its copy may be about to become the data.
+   */
+  static boolean isStoredElsewhere(SlotVolume volume, String nodeId, StoreView view) {
+    return SlotHome.nodeWithData(view.get(Table.RESOURCE, SlotHome.id(volume.getServiceId(), volume.getSlot())))
+        .filter(home -> !home.equals(nodeId)).flatMap(home -> view.get(Table.NODE, home))
+        .filter(home -> home.getStatus().getState() == NodeStatus.State.READY).isPresent()
+        && view.find(Index.TASK_BY_SLOT, Index.slotKey(volume.getServiceId(), volume.getSlot(), "")).stream()
+            .noneMatch(task -> task.getNodeId().equals(nodeId) && !TaskStates.terminal(task));
+  }
+}

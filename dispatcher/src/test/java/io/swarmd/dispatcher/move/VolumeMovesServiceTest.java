@@ -1,0 +1,92 @@
+package io.swarmd.dispatcher.move;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.swarmd.api.Mount;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeStatus;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.SlotVolume;
+import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.node.NetworkLabels;
+import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.sticky.SlotVolumes;
+import io.swarmd.model.sticky.Sticky;
+import io.swarmd.store.simulated.StoreFixture;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class VolumeMovesServiceTest {
+
+  private static final SlotVolume VOLUME = SlotVolume.newBuilder().setName("data-2").setServiceId("service").setSlot(2).build();
+
+  private final StoreFixture store = StoreFixture.leading(new SimulatedEnvironment(1));
+
+  private static Node node(String id, NodeStatus.State state) {
+    Node.Builder node = Node.newBuilder().setId(id).setStatus(NodeStatus.newBuilder().setState(state));
+    node.getDescriptionBuilder().setHostname("host-" + id).getEngineBuilder()
+        .putLabels(NetworkLabels.CARRIES, NetworkLabels.OVERLAY);
+    return node.build();
+  }
+
+  private static Task.Builder task() {
+    Task.Builder task = Task.newBuilder().setId("task").setServiceId("service").setSlot(2).setNodeId("new")
+        .setCopyFromNodeId("old").setDesiredState(TaskState.RUNNING);
+    task.getStatusBuilder().setState(TaskState.PREPARING);
+    task.getServiceAnnotationsBuilder().setName("db").putLabels(Sticky.LABEL, "move");
+    task.getSpecBuilder().getContainerBuilder()
+        .addMounts(Mount.newBuilder().setType(Mount.Type.VOLUME).setSource("data-{{.Task.Slot}}").setTarget("/data"))
+        .addMounts(Mount.newBuilder().setType(Mount.Type.VOLUME).setTarget("/var/lib/x/"))
+        .addMounts(Mount.newBuilder().setType(Mount.Type.BIND).setSource("/etc").setTarget("/host"));
+    return task;
+  }
+
+  private SlotVolume asked(Task.Builder task, int mount) {
+    return VolumeMovesService.callFor(task.build(), mount, store.store().view()).getVolume();
+  }
+
+  private boolean isOld(String node) {
+    return VolumeMovesService.isStoredElsewhere(VOLUME, node, store.store().view());
+  }
+
+  @Test
+  void nodeGetsOnlyTheVolumesOfATaskThatWaitsForThem() {
+    store.commit(node("old", NodeStatus.State.READY), node("lost", NodeStatus.State.DOWN));
+    assertThat(asked(task(), 0)).isEqualTo(VOLUME);
+    assertThat(asked(task(), 1).getName()).isEqualTo("db.2.var-lib-x.47593b0f");
+    for (int mount : new int[] {2, 3, -1}) {
+      assertThatThrownBy(() -> asked(task(), mount)).hasMessageContaining("is no volume that moves");
+    }
+    assertThatThrownBy(() -> asked(task().clearCopyFromNodeId(), 0)).hasMessageContaining("waits for no copy");
+    assertThatThrownBy(() -> asked(task().setDesiredState(TaskState.SHUTDOWN), 0)).hasMessageContaining("waits for no copy");
+    assertThatThrownBy(() -> asked(task().setCopyFromNodeId("lost"), 0)).hasMessageContaining("host-lost, which has it, is down");
+  }
+
+  @Test
+  void onlyStickyTasksGetNamesForTheirVolumes() {
+    Task.Builder plain = task();
+    plain.getServiceAnnotationsBuilder().clearLabels();
+    Task unnamed = plain.build();
+    assertThat(SlotVolumes.named(unnamed)).isSameAs(unnamed);
+    assertThat(SlotVolumes.named(task().setId("next").setNodeId("other").build()).getSpec())
+        .isEqualTo(SlotVolumes.named(task().build()).getSpec())
+        .isNotEqualTo(SlotVolumes.named(task().setServiceId("of-the-same-name").build()).getSpec());
+  }
+
+  @Test
+  void copyIsOldOnlyWhileAnotherNodeIsUpWithTheData() {
+    Node home = node("old", NodeStatus.State.READY);
+    store.commit(home, SlotHome.EXTENSION);
+    assertThat(isOld("new")).as("no node is stored").isFalse();
+    store.commit(SlotHome.on(home, "service", 2).resource(Optional.empty()));
+    assertThat(isOld("new")).isTrue();
+    assertThat(isOld("old")).isFalse();
+    store.commit(task().build());
+    assertThat(isOld("new")).as("its copy is about to count").isFalse();
+    assertThat(isOld("third")).isTrue();
+    store.commit(node("old", NodeStatus.State.DOWN));
+    assertThat(isOld("third")).isFalse();
+  }
+}

@@ -1,0 +1,62 @@
+package io.swarmd.model.sticky;
+
+import io.swarmd.api.Driver;
+import io.swarmd.api.Mount;
+import io.swarmd.api.Task;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.zip.CRC32;
+
+/** The volumes of sticky slots. Pure. */
+public final class SlotVolumes {
+
+  /** An Engine uses the name of a volume as that of a directory. */
+  private static final int PART_LENGTH_MAX = 64;
+
+  private SlotVolumes() {}
+
+  /**
+   * Gives names to the volumes of a sticky task that have none, so that the next task of the slot gets the same ones. Returns the
+   * same instance if there are none.
+   */
+  public static Task named(Task task) {
+    List<Mount> mounts = task.getSpec().getContainer().getMountsList();
+    if (mounts.isEmpty() || Sticky.of(task.getServiceAnnotations()) == Sticky.OFF
+        || mounts.stream().noneMatch(SlotVolumes::isNameless)) {
+      return task;
+    }
+    Task.Builder named = task.toBuilder();
+    named.getSpecBuilder().getContainerBuilder().clearMounts().addAllMounts(mounts.stream()
+        .map(mount -> isNameless(mount) ? mount.toBuilder().setSource(name(task, mount.getTarget())).build() : mount).toList());
+    return named.build();
+  }
+
+  private static boolean isNameless(Mount mount) {
+    return mount.getType() == Mount.Type.VOLUME && mount.getSource().isEmpty();
+  }
+
+  /**
+   * Such as {@code db.2.var-lib-data.5d41402a}. The end keeps apart targets that read alike here, and services that had the same
+   * name one after the other. Users' data is found by these names: they must never change.
+   */
+  private static String name(Task task, String target) {
+    String path = target.replaceAll("/+", "/").replaceAll("/$", "");
+    CRC32 sum = new CRC32();
+    sum.update((task.getServiceId() + path).getBytes(StandardCharsets.UTF_8));
+    return String.join(".", part(task.getServiceAnnotations().getName()), Long.toUnsignedString(task.getSlot()), part(path),
+        HexFormat.of().toHexDigits((int) sum.getValue()));
+  }
+
+  private static String part(String text) {
+    String plain = text.replaceAll("[^a-zA-Z0-9_]+", "-").replaceAll("^[-_]+", "");
+    return plain.substring(0, Math.min(plain.length(), PART_LENGTH_MAX));
+  }
+
+  /** Whether a mount of a task, as its node gets it, is a volume on the node's own disk. */
+  public static boolean moves(Mount mount) {
+    Driver driver = mount.getVolumeOptions().getDriverConfig();
+    return mount.getType() == Mount.Type.VOLUME && !mount.getSource().isEmpty()
+        && (driver.getName().isEmpty() || driver.getName().equals("local")) && driver.getOptionsCount() == 0;
+  }
+}
