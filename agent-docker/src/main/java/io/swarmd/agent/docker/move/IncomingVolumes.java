@@ -104,10 +104,9 @@ public final class IncomingVolumes {
     pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
     String reason = String.valueOf(failure.getMessage());
     // Without its cause: an agent repeats a call after a timeout or a cancellation without showing why.
-    lastFailure = Optional.of(new TemporaryFailure(reason.toLowerCase(Locale.ROOT).contains("no space left on device")
-        && !reason.startsWith("node ")
-        ? "no space left on this node for volume " + name + ", after " + bytes / MEGABYTE + " MB: free some"
-        : "cannot copy volume " + name + ": " + reason));
+    lastFailure = Optional.of(reason.toLowerCase(Locale.ROOT).contains("no space left on device") && !reason.startsWith("node ")
+        ? new TemporaryFailure("no space left on this node for volume " + name + ", after " + bytes / MEGABYTE + " MB: free some")
+        : new TemporaryFailure("cannot copy volume " + name + ": " + reason));
     return lastFailure.get();
   }
 
