@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.swarmd.agent.engine.Engine;
 import io.swarmd.agent.engine.Machine;
+import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.stack.MachineSwarm;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -106,6 +108,44 @@ class ImagesBetweenNodesTest {
     awaitBuild("web", builds);
     manager.docker("service", "rollback", "web").orFail();
     awaitBuild("web", builds - 1);
+  }
+
+  /** Volumes take the same way between nodes as images, so these machines serve for both. */
+  @Test
+  @Tag("soak")
+  @Tag("looks-after-itself-38")
+  void drainsTakeAVolumeAlongAndNoLineIsMissing() {
+    manager.docker("service", "create", "--detach", "--name", "counter", "--label", "swarmd.sticky=move", "--no-resolve-image",
+        "--mount", "type=volume,target=/data", "--restart-delay", "0s", "--stop-grace-period", "0s", PythonImage.NAME,
+        "bash", "-c", """
+        cd /data; [ -e big ] || python3 -c 'import os; open("big", "wb").write(os.urandom(10**8))'
+        n=0; [ -e lines ] && while read -r n; do last=$n; done < lines; n=${last:-0}
+        while :; do echo $((++n)) >> lines; echo $n; sleep 0.05; done""").orFail();
+    try {
+      int counted = 0;
+      for (int drains = 0; drains < MACHINES; drains++) {
+        Task task = machines.swarm().awaitRunning("counter", 1).getFirst();
+        Swarmd node = machines.nodes().stream()
+            .filter(each -> machines.swarm().awaitReady(each.machine().name()).getId().equals(task.getNodeId())).findAny()
+            .orElseThrow();
+        Engine engine = engines.of(node);
+        String container = task.getStatus().getContainer().getContainerId();
+        await("it counts").atMost(Swarm.PATIENCE).until(() -> !engine.docker("logs", container).orFail().isEmpty());
+        assertThat(engine.docker("logs", container).orFail().lines().findFirst()).contains(Integer.toString(counted + 1));
+        String files = engine.docker("inspect", "-f", "{{(index .Mounts 0).Source}}", container).orFail();
+        List<String> lines = node.machine().run("cat", files + "/lines").orFail().lines().toList();
+        assertThat(lines).isEqualTo(IntStream.rangeClosed(1, lines.size()).mapToObj(Integer::toString).toList());
+        assertThat(node.machine().run("stat", "-c", "%s", files + "/big").orFail()).isEqualTo("100000000");
+        if (drains < MACHINES - 1) {
+          manager.docker("node", "update", "--availability", "drain", node.machine().name()).orFail();
+          await("it runs elsewhere").atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(machines.swarm().running("counter"))
+              .as(() -> state("counter")).anyMatch(next -> !next.getNodeId().equals(task.getNodeId())));
+          counted = Integer.parseInt(node.machine().run("tail", "-n", "1", files + "/lines").orFail());
+        }
+      }
+    } finally {
+      machines.nodes().forEach(node -> manager.docker("node", "update", "--availability", "active", node.machine().name()));
+    }
   }
 
   @Test

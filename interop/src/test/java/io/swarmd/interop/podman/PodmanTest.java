@@ -73,6 +73,37 @@ class PodmanTest {
   }
 
   @Test
+  @Tag("soak")
+  @Tag("looks-after-itself-38")
+  void volumeMovesFromPodmanToDockerAndBackWithItsOwners() {
+    List<String> way = List.of(PodmanSwarm.LINKED, PodmanSwarm.DOCKER, PodmanSwarm.LINKED, PodmanSwarm.FOUND);
+    String list = "cd /work && stat -c '%N %u:%g %a %h %Y' * d/* && cat h";
+    List<String> nodes = List.of(PodmanSwarm.FOUND, PodmanSwarm.LINKED, PodmanSwarm.DOCKER, PodmanSwarm.PLAIN);
+    try {
+      nodes.stream().filter(node -> !node.equals(way.getFirst())).forEach(node -> availability(node, "pause"));
+      swarm.create("moving", WAIT, "--label", "swarmd.sticky=move", "--mount", "type=volume,target=/work");
+      only("moving");
+      String before = swarm.in(way.getFirst(), "moving", """
+          cd /work && mkdir d && echo kept > d/f && perl -e 'link "d/f", "h"; symlink "d/f", "s"; chown 70, 71, "d", "h"' &&
+          chmod 4750 h && touch -h -d @1000000000 * &&\s""" + list).orFail();
+      assertThat(before).contains("70:71 4750 2 1000000000");
+      for (int step = 1; step < way.size(); step++) {
+        Task former = only("moving");
+        availability(way.get(step), "active");
+        availability(way.get(step - 1), "drain");
+        awaitOther("moving", former);
+        assertThat(swarm.in(way.get(step), "moving", list).orFail()).as(way.get(step)).isEqualTo(before);
+      }
+    } finally {
+      nodes.forEach(node -> availability(node, "active"));
+    }
+  }
+
+  private static void availability(String node, String wanted) {
+    swarm.docker("node", "update", "--availability", wanted, node);
+  }
+
+  @Test
   @Tag("podman-1")
   void podmanIsFoundWithoutOptions() {
     String version = swarm.podman(FOUND).docker("version", "--format", "{{.Server.Version}}").orFail();
