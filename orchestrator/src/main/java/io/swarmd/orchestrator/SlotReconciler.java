@@ -154,11 +154,12 @@ final class SlotReconciler {
 
   /**
    * The tasks that an update made in this slot after the failed ones. If one of them should run, a replacement would be one too
-   * many.
+   * many. A prepared task is one of them whatever its time says, as a clock may have been set back.
    */
   private static List<Task> younger(List<Task> failed, Collection<Task> tasks) {
     Instant made = failed.stream().map(TaskTime::made).max(Comparator.naturalOrder()).orElseThrow();
-    return tasks.stream().filter(task -> TaskTime.made(task).isAfter(made)).toList();
+    return tasks.stream().filter(task -> TaskTime.made(task).isAfter(made)
+        || task.getDesiredState() == TaskState.READY && !failed.contains(task)).toList();
   }
 
   private void release(Slot slot, Collection<Task> tasks) {

@@ -310,7 +310,8 @@ public final class Rebalancer {
       Task old = moving.old();
       if (TaskStates.terminal(old)
           || !old.getNodeId().isEmpty() && NodeFitness.losesTasks(nodes.apply(old.getNodeId()))) {
-        return STAND_IN;
+        // A task that its node has not taken might wait for it for ever. The restart makes one that may go anywhere.
+        return TaskStates.unassigned(newcomer) ? GIVE_UP : STAND_IN;
       }
       if (TaskStates.unassigned(newcomer)) {
         return moving.refused() && moving.shouldGiveUp(now) ? GIVE_UP : WAIT;

@@ -15,6 +15,7 @@ import io.swarmd.api.UpdateConfig;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.orchestrator.LoopRig;
 import io.swarmd.orchestrator.TaskOrchestrator;
 import io.swarmd.orchestrator.TestObjects;
@@ -135,6 +136,21 @@ class RebalanceTest {
   private void change(String node, State state, Availability availability) {
     rig.update(Table.NODE, node, now -> now.toBuilder().setStatus(now.getStatus().toBuilder().setState(state))
         .setSpec(now.getSpec().toBuilder().setAvailability(availability)).build());
+  }
+
+  /** The slot counts as moving no more, since its old task does not fit its node. */
+  @Test
+  void aPreparedTaskTakesThePlaceOfAFailedOneAlsoIfTheClockWasSetBack() {
+    Service service = labelled(1, config(UpdateOrder.STOP_FIRST, 1));
+    Task.Builder old = TestObjects.task(TestObjects.withImage(service, "image:0"), "old", 1, "n1", TaskState.RUNNING,
+        TaskState.REJECTED).toBuilder().clearSpecVersion();
+    old.getMetaBuilder().setCreatedAt(WireTime.timestamp(TestObjects.START.plusSeconds(3_600)));
+    Task.Builder prepared = TestObjects.task(service, "new", 1, "n2", TaskState.READY, TaskState.ASSIGNED).toBuilder();
+    prepared.getMetaBuilder().setCreatedAt(WireTime.timestamp(TestObjects.START));
+    rig.given(service).given(node("n1")).given(node("n2")).given(old.build()).given(prepared.build()).start();
+    comeToRest();
+    assertThat(rig.tasks("s").map(Task::getId)).containsExactlyInAnyOrder("old", "new");
+    assertThat(up()).extracting(Task::getId).containsExactly("new");
   }
 
   @Test
