@@ -300,7 +300,10 @@ public final class Dispatcher implements AutoCloseable {
      * Whether a task that was last reported as running had ended before the session began, perhaps because its machine failed.
      */
     private static boolean endedBefore(Instant session, Task stored, TaskStatus reported) {
-      return stored.getStatus().getStateValue() >= TaskState.STARTING_VALUE && !TaskStates.terminal(stored)
+      // Only a task that was started can fail, although the report of its start may never have been sent.
+      boolean started = stored.getStatus().getStateValue() >= TaskState.STARTING_VALUE
+          || stored.getStatus().getStateValue() > TaskState.ASSIGNED_VALUE && reported.getState() == TaskState.FAILED;
+      return started && !TaskStates.terminal(stored)
           && reported.getStateValue() > TaskState.RUNNING_VALUE
           && TaskTime.of(stored).filter(session::isAfter).isPresent();
     }

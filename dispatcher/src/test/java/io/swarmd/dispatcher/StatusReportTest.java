@@ -16,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which task reports are accepted, and when they are acknowledged. */
 class StatusReportTest {
@@ -92,6 +94,17 @@ class StatusReportTest {
     long version = fixture.store.view().version();
     fixture.report("n1", next, Map.of("own", Samples.status(TaskState.FAILED)));
     assertThat(fixture.store.view().version()).as("repeated").isEqualTo(version);
+  }
+
+  /** The machine lost power before the start was reported. A task that could not be prepared is at fault itself. */
+  @ParameterizedTest
+  @CsvSource({"FAILED, true", "REJECTED, false"})
+  void aTaskThatWasLastHeardOfAsPreparingIsMarkedIfItHadStarted(TaskState end, boolean marked) {
+    fixture.store.commit(Samples.task("early", "n1", TaskState.ASSIGNED));
+    fixture.report("n1", session, Map.of("early", Samples.status(TaskState.PREPARING)));
+    fixture.environment.runFor(Duration.ofSeconds(9));
+    fixture.report("n1", fixture.sessionId("n1"), Map.of("early", Samples.status(end)));
+    assertThat(fixture.task("early").getStatus().getNodeWasAway()).isEqualTo(marked);
   }
 
   @Test
