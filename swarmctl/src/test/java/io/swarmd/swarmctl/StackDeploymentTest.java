@@ -275,6 +275,20 @@ class StackDeploymentTest {
   }
 
   @Test
+  void servicesOfOneFileShareGpusAsWithCompose() throws IOException {
+    deployed("""
+        web: {image: nginx, gpus: all}
+        chat: {image: nginx, deploy: {resources: {reservations: {devices: [{capabilities: [gpu], driver: nvidia, count: 1}]}}}}
+        own: {image: nginx, gpus: all, deploy: {labels: {swarmd.gpus: "1"}}}
+        db: {image: postgres}
+        """);
+
+    assertThat(List.of("web", "chat", "own", "db")).map(name ->
+            created().get("shop_" + name).getAnnotations().getLabelsOrDefault("swarmd.gpus", "none"))
+        .containsExactly("device=all", "device=0,driver=nvidia", "1", "none");
+  }
+
+  @Test
   void dependenciesBecomeALabel() throws IOException {
     deployed("""
         web:

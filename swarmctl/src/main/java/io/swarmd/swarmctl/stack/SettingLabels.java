@@ -25,12 +25,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** The labels for attributes that Docker's API has no field for (docs/labels.md). */
 final class SettingLabels {
 
   private static final String GPU = "gpu";
+  /** No machine has more. */
+  private static final int MOST_SHARED = 64;
 
   /**
    * One row.
@@ -97,6 +100,10 @@ final class SettingLabels {
               project.problem("has a wrong value: " + fault, "services", service.name(), row.attribute())),
           () -> labels.put(row.setting().label(), value));
     }
+    if (project.services().values().stream().filter(other -> !other.resources().gpus().isEmpty()).count() > 1) {
+      labels.computeIfPresent(ContainerSetting.GPUS.label(), (label, own) ->
+          GpuRequest.text(service.resources().gpus().stream().map(SettingLabels::gpus).map(SettingLabels::shared).toList()));
+    }
     service.resources().gpus().stream().map(DeviceRequest::capabilities)
         .filter(capabilities -> !capabilities.isEmpty() && !capabilities.contains(GPU)).findFirst()
         .ifPresent(other -> problems.add(project.problem("asks for " + String.join(", ", other)
@@ -135,6 +142,19 @@ final class SettingLabels {
   private static GpuRequest gpus(DeviceRequest request) {
     return new GpuRequest(request.count().orElse(0L), request.deviceIds(), request.driver().orElse(""),
         request.capabilities().stream().filter(capability -> !capability.equals(GPU)).toList(), request.options());
+  }
+
+  /**
+   * With {@code docker compose up} all services get the first GPUs of the machine. If each had its own, a file that runs on one
+   * GPU would wait for more.
+   */
+  private static GpuRequest shared(GpuRequest request) {
+    if (!request.isCounted() || request.count() > MOST_SHARED) {
+      return request;
+    }
+    List<String> ids = request.count() == GpuRequest.ALL ? List.of("all")
+        : LongStream.range(0, request.count()).mapToObj(Long::toString).toList();
+    return new GpuRequest(0, ids, request.driver(), request.capabilities(), request.options());
   }
 
   private static String blockIo(BlockIo config) {
