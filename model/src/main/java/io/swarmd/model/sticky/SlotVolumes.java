@@ -32,7 +32,7 @@ public final class SlotVolumes {
     return named.build();
   }
 
-  private static boolean isNameless(Mount mount) {
+  public static boolean isNameless(Mount mount) {
     return mount.getType() == Mount.Type.VOLUME && mount.getSource().isEmpty();
   }
 

@@ -29,6 +29,9 @@ import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceOption;
+import io.swarmd.model.sticky.SlotVolumes;
+import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.volume.RequestedVolume;
 import io.swarmd.model.volume.VolumeSource;
 import io.swarmd.scheduler.Standing;
@@ -40,6 +43,7 @@ import io.swarmd.scheduler.host.Host;
 import io.swarmd.scheduler.host.Hosts;
 import io.swarmd.scheduler.volume.Volumes;
 import io.swarmd.scheduler.waiting.WaitingReasons.Refusals;
+import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.Collection;
@@ -65,8 +69,26 @@ final class ServiceAdvice {
     return Stream.of(onExecJobs(service, view), onScaling(service, view),
         onSchedule(service, view), onVolumes(service, view), onNodes(service, view).stream(),
         onNetworks(service, view).stream(), KnownKeys.spreadWarnings(service.getSpec().getTask().getPlacement()).stream(),
-        RolloutText.advice(service).stream())
+        RolloutText.advice(service).stream(), onStickyData(service, view))
         .flatMap(texts -> texts).toList();
+  }
+
+  /** Names data that a sticky slot would not keep, although its user expects that. */
+  static Stream<String> onStickyData(Service service, StoreView view) {
+    TaskSpec spec = service.getSpec().getTask();
+    if (!Sticky.isOn(service.getSpec()) || EngineNeed.of(spec).isEmpty()) {
+      return Stream.empty();
+    }
+    if (spec.getContainer().getMountsList().stream().allMatch(mount -> mount.getType() == Mount.Type.TMPFS)) {
+      return Stream.of(
+          "mount a volume where the data is: what only the image declares is new for every task, also in a sticky slot");
+    }
+    return view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
+        .filter(task -> TaskStates.wanted(task) && Sticky.of(task.getServiceAnnotations()) == Sticky.OFF)
+        .flatMap(task -> task.getSpec().getContainer().getMountsList().stream()).filter(SlotVolumes::isNameless)
+        .map(Mount::getTarget).distinct().sorted().map(target -> "save the data at " + target
+            + ": tasks from before the label " + Sticky.LABEL + " have a volume without a name there,"
+            + " which the next ones do not get");
   }
 
   static Stream<String> onSchedule(Service service, StoreView view) {

@@ -8,7 +8,9 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.NodeStatus.State;
 import io.swarmd.api.Service;
+import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
+import io.swarmd.api.TaskState;
 import io.swarmd.api.Volume;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.resource.GenericResources;
@@ -62,6 +64,24 @@ class PlacementAdviceTest {
     helper.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("mcuadros/ofelia");
     assertThat(ServiceAdvice.onExecJobs(db.build(), StoreState.of(helper.build()))).singleElement().asString()
         .startsWith("remove the service ofelia");
+  }
+
+  @Test
+  void dataThatAStickySlotWouldNotKeepIsNamed() {
+    Service.Builder db = Service.newBuilder().setId("db");
+    db.getSpecBuilder().getReplicatedBuilder().setReplicas(1);
+    db.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("postgres");
+    assertThat(ServiceAdvice.onStickyData(db.build(), StoreState.of())).isEmpty();
+    db.getSpecBuilder().getAnnotationsBuilder().putLabels("swarmd.sticky", "move");
+    assertThat(ServiceAdvice.onStickyData(db.build(), StoreState.of())).singleElement().asString().startsWith("mount a volume");
+
+    db.getSpecBuilder().getTaskBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.Type.VOLUME).setTarget("/data");
+    Task earlier = Task.newBuilder().setId("t").setServiceId("db").setSpec(db.getSpec().getTask())
+        .setDesiredState(TaskState.RUNNING).build();
+    assertThat(ServiceAdvice.onStickyData(db.build(), StoreState.of(earlier))).singleElement().asString()
+        .startsWith("save the data at /data");
+    Task later = earlier.toBuilder().setServiceAnnotations(db.getSpec().getAnnotations()).build();
+    assertThat(ServiceAdvice.onStickyData(db.build(), StoreState.of(later))).isEmpty();
   }
 
   @Test
