@@ -44,6 +44,8 @@ final class TaskContent {
         && one.getVolumesList().equals(other.getVolumesList())
         && one.getGaveWay() == other.getGaveWay()
         && one.getWaitsForOthers() == other.getWaitsForOthers()
+        && one.getTaskSet() == other.getTaskSet()
+        && one.getCopyFromNodeId().equals(other.getCopyFromNodeId())
         && one.hasRestarts() == other.hasRestarts() && one.getRestarts().equals(other.getRestarts());
   }
 
