@@ -10,8 +10,10 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
+import io.swarmd.api.v1.User;
 import io.swarmd.identity.Caller;
 import io.swarmd.identity.certificate.CertificateSubject;
+import io.swarmd.proto.CallingUser;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,7 +95,10 @@ public final class Authorization {
       }
       try {
         Caller caller = gate.admit(rule.get(), call.getAttributes().get(Peer.KEY), headers);
-        return Contexts.interceptCall(Context.current().withValue(Caller.KEY, caller), call, headers, next);
+        // Only managers act for users. Naming one never adds to what a manager may do.
+        User user = caller.isManager() ? CallingUser.of(headers).orElse(null) : null;
+        return Contexts.interceptCall(
+            Context.current().withValues(Caller.KEY, caller, CallingUser.KEY, user), call, headers, next);
       } catch (CallerCheck.Refused refused) {
         return refuse(call, refused.getMessage());
       }

@@ -9,6 +9,7 @@ import io.swarmd.ca.service.RootService;
 import io.swarmd.controlapi.ControlService;
 import io.swarmd.controlapi.FarewellService;
 import io.swarmd.controlapi.ResourceAllocatorService;
+import io.swarmd.controlapi.access.AccessService;
 import io.swarmd.controlapi.watch.WatchService;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.logs.LogBroker;
@@ -121,6 +122,7 @@ final class ManagerParts implements AutoCloseable {
   List<BindableService> services() {
     return List.of(
         new ControlService(lasting, store, group, workers, externals),
+        new AccessService(lasting, store, group, workers),
         watches,
         new ResourceAllocatorService(lasting, store, group, workers),
         new RootService(store),

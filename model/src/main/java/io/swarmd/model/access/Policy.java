@@ -1,0 +1,109 @@
+package io.swarmd.model.access;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.swarmd.api.Annotations;
+import io.swarmd.api.Extension;
+import io.swarmd.api.Resource;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.Team;
+import io.swarmd.api.v1.User;
+import io.swarmd.model.service.Stack;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** The access policy of a cluster: who has which role, and which team owns an object. Immutable. */
+public final class Policy {
+
+  /** Of the one resource that holds the policy, and of its extension. */
+  public static final String ID = "swarmd.access";
+  public static final Extension EXTENSION = Extension.newBuilder().setId(ID).setAnnotations(Annotations.newBuilder().setName(ID))
+      .setDescription("Who may do what, kept by managers").build();
+
+  private static final String EVERYBODY = "*";
+  private static final String TOKEN = "token:";
+
+  private final AccessPolicy message;
+  /** By the stack's name in lower case. */
+  private final Map<String, Team> owners = new HashMap<>();
+
+  public Policy(AccessPolicy message) {
+    this.message = message;
+    message.getTeamsList().forEach(team -> team.getStacksList().forEach(stack -> owners.putIfAbsent(lower(stack), team)));
+  }
+
+  /** Reads the stored policy. One that cannot be read gives nobody a right. */
+  public static Policy of(Resource stored) {
+    try {
+      return new Policy(stored.getPayload().unpack(AccessPolicy.class));
+    } catch (InvalidProtocolBufferException unreadable) {
+      return new Policy(AccessPolicy.getDefaultInstance());
+    }
+  }
+
+  /** @param stored the resource that it replaces */
+  public Resource toResource(Optional<Resource> stored) {
+    return stored.map(Resource::toBuilder)
+        .orElseGet(() -> Resource.newBuilder().setId(ID).setKind(ID).setAnnotations(Annotations.newBuilder().setName(ID)))
+        .setPayload(Any.pack(message)).build();
+  }
+
+  public AccessPolicy message() {
+    return message;
+  }
+
+  private static String lower(String name) {
+    return name.toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * The team that has the object's stack. Without that label it is the team whose stack and {@code _} begin the name. A label
+   * does not help a name that begins like another team's. Empty for what belongs to the admins alone.
+   */
+  public Optional<Team> ownerOf(Annotations object) {
+    Optional<Team> byName = ownerOfName(object.getName());
+    String stack = Stack.of(object);
+    return stack.isEmpty() ? byName
+        : Optional.ofNullable(owners.get(lower(stack))).filter(team -> byName.isEmpty() || byName.get() == team);
+  }
+
+  /** The team whose stack and {@code _} begin the name; the longest stack counts. */
+  public Optional<Team> ownerOfName(String name) {
+    String lower = lower(name);
+    for (int end = lower.lastIndexOf('_'); end > 0; end = lower.lastIndexOf('_', end - 1)) {
+      Team team = owners.get(lower.substring(0, end));
+      if (team != null) {
+        return Optional.of(team);
+      }
+    }
+    return Optional.empty();
+  }
+
+  public Rights rightsOf(User user) {
+    return switch (user.getWay()) {
+      case UNKNOWN, UNRECOGNIZED -> new Rights(Optional.of(this), false, false, false, List.of());
+      case VIEWER_LISTENER -> Rights.VIEWER;
+      case TEAM_TASK -> new Rights(Optional.of(this), false, false, false,
+          message.getTeamsList().stream().filter(team -> team.getName().equals(user.getName())).toList());
+      case CERTIFICATE, SOCKET, OIDC, TOKEN -> new Rights(Optional.of(this),
+          user.getOwnsMachine() || names(message.getAdminsList(), user), names(message.getOperatorsList(), user),
+          names(message.getViewersList(), user),
+          message.getTeamsList().stream().filter(team -> names(team.getMembersList(), user)).toList());
+    };
+  }
+
+  /** A name with a colon never counts as a group or a token: a certificate may be called anything. */
+  private static boolean names(List<String> people, User user) {
+    for (String entry : people) {
+      boolean fits = user.getWay() == User.Way.TOKEN ? entry.equals(TOKEN + user.getName())
+          : entry.contains(":") ? !entry.startsWith(TOKEN) && user.getGroupsList().contains(entry) : entry.equals(user.getName());
+      if (fits || entry.equals(EVERYBODY)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,60 @@
+package io.swarmd.model.access;
+
+import io.swarmd.api.Annotations;
+import io.swarmd.api.v1.Team;
+import io.swarmd.api.v1.User;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a caller may do. Roles add up.
+ *
+ * @param admin may do everything
+ * @param operator sees what a viewer sees, and changes nodes
+ * @param viewer sees all objects, but not their contents
+ * @param teams whose stacks the caller deploys
+ */
+public record Rights(Optional<Policy> policy, boolean admin, boolean operator, boolean viewer, List<Team> teams) {
+
+  public static final Rights EVERYTHING = new Rights(Optional.empty(), true, false, false, List.of());
+  static final Rights VIEWER = new Rights(Optional.empty(), false, false, true, List.of());
+
+  /**
+   * Without a policy everybody may do everything, except at a listener for viewers and in a team's task.
+   *
+   * @param user empty for a node's own call
+   */
+  public static Rights of(Optional<User> user, Optional<Policy> policy) {
+    if (user.isEmpty()) {
+      return EVERYTHING;
+    }
+    if (policy.isPresent()) {
+      return policy.get().rightsOf(user.get());
+    }
+    return switch (user.get().getWay()) {
+      case VIEWER_LISTENER -> VIEWER;
+      case TEAM_TASK, UNRECOGNIZED -> new Rights(policy, false, false, false, List.of());
+      case UNKNOWN, CERTIFICATE, SOCKET, OIDC, TOKEN -> EVERYTHING;
+    };
+  }
+
+  /** Whether the caller has any role. */
+  public boolean isKnown() {
+    return seesAll() || !teams.isEmpty();
+  }
+
+  /** Whether the caller sees objects of all teams. */
+  public boolean seesAll() {
+    return admin || operator || viewer;
+  }
+
+  /** The caller's team that owns the object; empty also for an admin who is not its member. */
+  public Optional<Team> teamOf(Annotations object) {
+    return teams.isEmpty() ? Optional.empty() : policy.flatMap(rules -> rules.ownerOf(object)).filter(teams::contains);
+  }
+
+  /** Whether the caller may change the object, and read its contents. */
+  public boolean owns(Annotations object) {
+    return admin || teamOf(object).isPresent();
+  }
+}

@@ -1,0 +1,2 @@
+/** What travels beside the messages of a call. */
+package io.swarmd.proto;

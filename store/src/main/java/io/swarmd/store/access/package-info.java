@@ -1,0 +1,2 @@
+/** The access policy as the store has it. */
+package io.swarmd.store.access;
