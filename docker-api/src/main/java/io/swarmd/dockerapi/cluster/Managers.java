@@ -1,14 +1,19 @@
 package io.swarmd.dockerapi.cluster;
 
 import io.grpc.Channel;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.swarmd.api.CAGrpc;
 import io.swarmd.api.ControlGrpc;
 import io.swarmd.api.LogsGrpc;
 import io.swarmd.api.WatchGrpc;
+import io.swarmd.api.v1.AccessGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.UsageGrpc;
+import io.swarmd.api.v1.User;
 import io.swarmd.api.v1.WaitingGrpc;
+import io.swarmd.proto.CallingUser;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -22,6 +27,29 @@ public record Managers(Supplier<Channel> channel) {
   /** Deadline of calls, the same as in Docker Engine; streams have none. */
   private static final long SECONDS = 20;
   private static final long IMAGE_MINUTES = 10;
+
+  /**
+   * Returns clients that name the user of the current request in each call. On a thread that serves no request they name
+   * {@link CallingUser#UNKNOWN}, which has no rights under a policy: use {@link #as} there.
+   */
+  public Managers forUsers() {
+    return naming(() -> CallingUser.current().orElse(CallingUser.UNKNOWN));
+  }
+
+  /** Returns clients that name this user in each call, on any thread. Call it on the node's own clients. */
+  public Managers as(User user) {
+    return naming(() -> user);
+  }
+
+  private Managers naming(Supplier<User> user) {
+    ClientInterceptor sending = CallingUser.sending(user);
+    return new Managers(() -> ClientInterceptors.intercept(channel.get(), sending));
+  }
+
+  /** The access policy; only managers of swarmd have this service. */
+  public AccessGrpc.AccessBlockingStub access() {
+    return AccessGrpc.newBlockingStub(channel.get()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
+  }
 
   public ControlGrpc.ControlBlockingStub control() {
     return ControlGrpc.newBlockingStub(channel.get()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS)

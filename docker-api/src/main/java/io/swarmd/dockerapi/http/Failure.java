@@ -39,6 +39,10 @@ public final class Failure extends RuntimeException {
       return new Failure(413, "this is larger than 1.5 MiB, the most that managers store of one object: put large data into the "
           + "image or a volume");
     }
+    if (status.getCode() == Status.Code.PERMISSION_DENIED && !text.startsWith("Permission denied")) {
+      // A refusal by the access policy is a sentence for the user; the others are SwarmKit's.
+      return new Failure(403, text);
+    }
     return new Failure(httpStatus(status.getCode()), "rpc error: code = " + name(status.getCode()) + " desc = " + text);
   }
 

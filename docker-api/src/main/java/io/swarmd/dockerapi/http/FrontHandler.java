@@ -14,7 +14,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -59,7 +58,10 @@ final class FrontHandler extends Handler.Abstract {
       Optional<Routes.Found> found = routes.find(request.getMethod(), target.path());
       if (found.isPresent()) {
         headers.forEach(response.getHeaders()::put);
-        answer.send(answer(request, found.get(), target.version()), new GoneClient(request, limits.stalled()));
+        RequestUser.during(request, () -> {
+          answer.send(answer(request, found.get(), target.version()), new GoneClient(request, limits.stalled()));
+          return true;
+        });
       } else {
         answer.fail(Failure.notFound("page not found"));
       }
@@ -69,11 +71,6 @@ final class FrontHandler extends Handler.Abstract {
       callback.failed(gone);
     }
     return true;
-  }
-
-  private static String client(Request request) {
-    return request.getConnectionMetaData().getRemoteSocketAddress() instanceof InetSocketAddress tcp
-        ? tcp.getAddress().getHostAddress() : "";
   }
 
   private long deadline(Request request) {
@@ -116,7 +113,7 @@ final class FrontHandler extends Handler.Abstract {
       return found.handler().answer(new Call(request.getHttpURI().getPathQuery(), version, variables, query,
           name -> header(request, name), found.handler().readsBody()
               ? Body.read(Content.Source.asInputStream(request), kind, deadline(request)) : MissingNode.getInstance(),
-                  client(request)));
+                  RequestUser.address(request)));
     } catch (Failure refused) {
       return failure(refused);
     } catch (BodyFault malformed) {
