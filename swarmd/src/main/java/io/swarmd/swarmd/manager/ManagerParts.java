@@ -10,6 +10,7 @@ import io.swarmd.controlapi.ControlService;
 import io.swarmd.controlapi.FarewellService;
 import io.swarmd.controlapi.ResourceAllocatorService;
 import io.swarmd.controlapi.access.AccessService;
+import io.swarmd.controlapi.login.LoginService;
 import io.swarmd.controlapi.watch.WatchService;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.logs.LogBroker;
@@ -124,6 +125,7 @@ final class ManagerParts implements AutoCloseable {
         new ControlService(lasting, store, group, workers, externals),
         new AccessService(lasting, store, group, workers),
         watches,
+        new LoginService(lasting, store, group, workers),
         new ResourceAllocatorService(lasting, store, group, workers),
         new RootService(store),
         new NodeCertificateService(store, lasting, self.lateRenewal()),

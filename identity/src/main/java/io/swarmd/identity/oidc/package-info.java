@@ -1,0 +1,2 @@
+/** Checks the ID tokens of an OpenID Connect provider. */
+package io.swarmd.identity.oidc;
