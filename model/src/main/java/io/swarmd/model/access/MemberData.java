@@ -1,0 +1,123 @@
+package io.swarmd.model.access;
+
+import io.swarmd.api.Annotations;
+import io.swarmd.api.ConfigReference;
+import io.swarmd.api.Mount;
+import io.swarmd.api.SecretReference;
+import io.swarmd.api.VolumeAccessMode;
+import io.swarmd.api.VolumeSecret;
+import io.swarmd.api.VolumeSpec;
+import io.swarmd.model.volume.VolumeSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** The checked fields that give a member's tasks data: mounts, volumes, secrets and configs (teams sheet, 3.2). */
+final class MemberData {
+
+  private static final Pattern VOLUME_NAME = Pattern.compile("[\\w.*-]+");
+  /** As words or as a JSON list. */
+  private static final Pattern TMPFS_OPTIONS = Pattern.compile("(?:[\\[\\]\", ]|(?:no)?exec|null){0,64}");
+  /** A driver hands the type to {@code mount}, where others mean file systems of the machine or of servers. */
+  private static final Set<String> FILE_SYSTEMS = Set.of("", "ext3", "ext4", "xfs", "btrfs");
+  private static final String NOT_ITS_OWN = ": it is neither its own nor allowed";
+
+  private MemberData() {}
+
+  static Optional<String> mount(Member member, Mount mount) {
+    String source = mount.getSource();
+    return switch (mount.getType()) {
+      case BIND -> bind(member, source);
+      case VOLUME -> source.isEmpty() ? Optional.empty() : volume(member, source, source);
+      case CLUSTER -> volume(member, source, VolumeSource.of(source).name());
+      case TMPFS -> source.isEmpty() ? Optional.empty() : Optional.of("give a tmpfs the source " + source);
+      case NPIPE, UNRECOGNIZED -> Optional.of("mount " + source + " of the machine");
+    };
+  }
+
+  /** Only the very path: below it, a task could plant a link that the Engine would follow. */
+  private static Optional<String> bind(Member member, String source) {
+    String path = withoutLastSlash(source);
+    if (path.endsWith("/docker.sock")) {
+      return Optional.of("mount " + source + " of the machine: it gives the rights of an admin");
+    }
+    boolean isAllowed = member.allow().getMountsList().stream().map(MemberData::withoutLastSlash).anyMatch(path::equals);
+    return isAllowed && !source.contains("{{") ? Optional.empty() : Optional.of("mount " + source + " of the machine");
+  }
+
+  private static String withoutLastSlash(String path) {
+    return path.length() > 1 && path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
+  }
+
+  /** @param name of the volume or its group */
+  private static Optional<String> volume(Member member, String source, String name) {
+    if (member.expanded(name).contains("{{")) {
+      return Optional.of("use the volume " + source + ": only the names and ids of service, task and node and the slot may be"
+          + " filled in");
+    }
+    return isOwnVolume(member, name) || !source.contains("{{") && member.allow().getVolumesList().contains(source)
+        ? Optional.empty() : Optional.of("use the volume " + source + ": " + member.howNamesBegin());
+  }
+
+  static boolean isOwnVolume(Member member, String name) {
+    String expanded = member.expanded(name);
+    return VOLUME_NAME.matcher(expanded).matches() && member.ownsName(expanded);
+  }
+
+  static Optional<String> propagation(Member member, Mount.BindOptions options) {
+    return switch (options.getPropagation()) {
+      case RPRIVATE, PRIVATE, RSLAVE, SLAVE -> Optional.empty();
+      case RSHARED, SHARED, UNRECOGNIZED -> Optional.of("use shared propagation: mounts of the task would reach the machine");
+    };
+  }
+
+  static Optional<String> subpath(Member member, Mount.VolumeOptions options) {
+    String path = options.getSubpath();
+    return path.startsWith("/") || ("/" + path + "/").contains("/../")
+        ? Optional.of("use the subpath " + path + ": it leads out of the volume") : Optional.empty();
+  }
+
+  static Optional<String> tmpfs(Member member, Mount.TmpfsOptions options) {
+    return TMPFS_OPTIONS.matcher(options.getOptions()).matches() ? Optional.empty()
+        : Optional.of("set the tmpfs options " + options.getOptions() + ", only exec or noexec");
+  }
+
+  /** Goes by the id, which is what nodes get. The refusal has the name that the member wrote. */
+  static Optional<String> secret(Member member, SecretReference reference) {
+    return mayUseSecret(member, reference.getSecretId()) ? Optional.empty()
+        : Optional.of("use the secret " + reference.getSecretName() + NOT_ITS_OWN);
+  }
+
+  /** The stored spec has the id, also where the member wrote a name. So the refusal has neither. */
+  static Optional<String> volumeSecret(Member member, VolumeSecret secret) {
+    return mayUseSecret(member, secret.getSecret()) ? Optional.empty()
+        : Optional.of("use the secret for the key " + secret.getKey() + NOT_ITS_OWN);
+  }
+
+  private static boolean mayUseSecret(Member member, String id) {
+    return member.objects().secret(id)
+        .filter(secret -> mayUse(member, secret.getSpec().getAnnotations(), member.allow().getSecretsList())).isPresent();
+  }
+
+  static Optional<String> config(Member member, ConfigReference reference) {
+    return member.objects().config(reference.getConfigId())
+        .filter(config -> mayUse(member, config.getSpec().getAnnotations(), member.allow().getConfigsList())).isPresent()
+        ? Optional.empty() : Optional.of("use the config " + reference.getConfigName() + NOT_ITS_OWN);
+  }
+
+  private static boolean mayUse(Member member, Annotations object, List<String> allowed) {
+    return member.owns(object) || Member.names(allowed, object.getName());
+  }
+
+  /** Tasks that ask for a group get any volume of it. */
+  static Optional<String> group(Member member, VolumeSpec spec) {
+    return spec.getGroup().isEmpty() || member.ownsName(spec.getGroup()) ? Optional.empty()
+        : Optional.of("add a volume to the group " + spec.getGroup() + ": " + member.howNamesBegin());
+  }
+
+  static Optional<String> fileSystem(Member member, VolumeAccessMode.MountVolume mount) {
+    return FILE_SYSTEMS.contains(mount.getFsType()) ? Optional.empty()
+        : Optional.of("use the file system " + mount.getFsType() + ", only ext3, ext4, xfs or btrfs");
+  }
+}

@@ -1,0 +1,96 @@
+package io.swarmd.model.access;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.Team;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Decides whether a team may have a spec (teams sheet, section 3). It judges the whole spec, never a difference, by the table in
+ * {@link MemberFields}. Whose the object is, is the caller's question. Pure.
+ */
+public final class MemberRules {
+
+  /**
+   * What to look at in the message at one path. Free fields with plain values are left out, which are most.
+   *
+   * @param checks run whenever the message is there, as a field that is not set may be wrong too
+   */
+  private record Plan(String path, List<Step> steps, List<MemberFields.Check<Message>> checks) {}
+
+  /** @param below for a field with messages that members may set */
+  private record Step(FieldDescriptor field, boolean isRefused, Optional<Plan> below) {}
+
+  private static final Map<Descriptor, Plan> PLANS = MemberFields.SPECS.entrySet().stream()
+      .collect(Collectors.toUnmodifiableMap(Map.Entry::getValue, spec -> plan(spec.getKey(), spec.getValue())));
+
+  private MemberRules() {}
+
+  /**
+   * Why the team may not have the spec, as a sentence for its member: {@code team shop may not mount / of the machine}. It names
+   * nothing that is hidden from the team.
+   *
+   * @param spec of a service, network, secret, config or cluster volume; any other message is refused
+   */
+  public static Optional<String> refusal(Policy policy, Team team, Message spec, ReferredObjects objects) {
+    Plan plan = PLANS.get(spec.getDescriptorForType());
+    Member member = new Member(policy, team, objects, spec instanceof ServiceSpec own ? own : ServiceSpec.getDefaultInstance());
+    return (plan == null ? Optional.of("have a " + spec.getDescriptorForType().getName()) : refusal(plan, spec, member))
+        .map(what -> "team " + team.getName() + " may not " + what);
+  }
+
+  private static Plan plan(String path, Descriptor type) {
+    List<Step> steps = new ArrayList<>();
+    for (FieldDescriptor field : type.getFields()) {
+      // Durations and wrapped numbers are values, whose parts have no class.
+      boolean isRefused = !MemberFields.isValue(type)
+          && MemberFields.useOf(path, field.getName()).orElse(MemberFields.Use.FORBIDDEN) == MemberFields.Use.FORBIDDEN;
+      if (isRefused || field.getJavaType() == FieldDescriptor.JavaType.ENUM) {
+        steps.add(new Step(field, isRefused, Optional.empty()));
+      } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && !field.isMapField()) {
+        steps.add(new Step(field, false, Optional.of(plan(path + "." + field.getName(), field.getMessageType()))));
+      }
+    }
+    return new Plan(path, List.copyOf(steps), MemberFields.checksOf(path));
+  }
+
+  private static Optional<String> refusal(Plan plan, Message message, Member member) {
+    if (!message.getUnknownFields().isEmpty()) {
+      return Optional.of("set the unknown field " + message.getUnknownFields().asMap().keySet().iterator().next() + " of "
+          + plan.path);
+    }
+    for (Step step : plan.steps) {
+      FieldDescriptor field = step.field;
+      int count = field.isRepeated() ? message.getRepeatedFieldCount(field) : message.hasField(field) ? 1 : 0;
+      for (int i = 0; i < count; i++) {
+        Optional<String> refusal = step.isRefused ? Optional.of("set " + plan.path + "." + field.getName())
+            : refusal(plan, step, field.isRepeated() ? message.getRepeatedField(field, i) : message.getField(field), member);
+        if (refusal.isPresent()) {
+          return refusal;
+        }
+      }
+    }
+    for (MemberFields.Check<Message> check : plan.checks) {
+      Optional<String> refusal = check.refusal(member, message);
+      if (refusal.isPresent()) {
+        return refusal;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<String> refusal(Plan plan, Step step, Object value, Member member) {
+    if (value instanceof EnumValueDescriptor choice) {
+      return choice.getType().findValueByNumber(choice.getNumber()) != null ? Optional.empty()
+          : Optional.of("set " + plan.path + "." + step.field.getName() + " to the unknown value " + choice.getNumber());
+    }
+    return refusal(step.below.orElseThrow(), (Message) value, member);
+  }
+}
