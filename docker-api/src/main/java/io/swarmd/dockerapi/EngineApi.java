@@ -1,12 +1,19 @@
 package io.swarmd.dockerapi;
 
+import io.grpc.Channel;
+import io.swarmd.api.v1.AuditEvent;
+import io.swarmd.dockerapi.access.AccessCheck;
+import io.swarmd.dockerapi.access.KnownPolicy;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.dependency.Configs;
 import io.swarmd.dockerapi.dependency.Secrets;
 import io.swarmd.dockerapi.event.EventLog;
 import io.swarmd.dockerapi.event.EventRoutes;
 import io.swarmd.dockerapi.http.CrossOriginGuard;
+import io.swarmd.dockerapi.http.FrontHandler;
 import io.swarmd.dockerapi.http.HttpEndpoint;
+import io.swarmd.dockerapi.http.HttpEndpoint.Listener;
+import io.swarmd.dockerapi.http.Limits;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.dockerapi.image.BuiltImages;
 import io.swarmd.dockerapi.image.ImageDigests;
@@ -26,16 +33,22 @@ import io.swarmd.dockerapi.system.Program;
 import io.swarmd.dockerapi.system.SystemRoutes;
 import io.swarmd.dockerapi.task.Tasks;
 import io.swarmd.dockerapi.volume.Volumes;
+import io.swarmd.proto.AuditReporter;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Serves the Docker Engine API of one node while the node runs, also outside a cluster, so that it can create or join one. */
 public final class EngineApi implements AutoCloseable {
 
   private final HttpEndpoint endpoint;
   private final EventLog events;
+  private final KnownPolicy policy;
 
-  private EngineApi(HttpEndpoint endpoint, EventLog events) {
+  private EngineApi(HttpEndpoint endpoint, EventLog events, KnownPolicy policy) {
+    this.policy = policy;
     this.endpoint = endpoint;
     this.events = events;
   }
@@ -46,28 +59,53 @@ public final class EngineApi implements AutoCloseable {
    * @param engine answers requests about this node's own containers
    * @throws IOException when it cannot listen on one of the addresses
    */
-  public static EngineApi start(List<HttpEndpoint.Listener> listeners, Program program, NodeLife life,
+  public static EngineApi start(List<Listener> listeners, Program program, NodeLife life,
       LocalEngine engine) throws IOException {
     NodeLife node = new NodeGate(life);
-    Managers managers = ManagerGate.managers(node);
-    EventLog events = EventLog.start(managers);
+    Managers own = ManagerGate.managers(node);
+    Managers managers = own.forUsers();
+    EventLog events = EventLog.start(own);
+    KnownPolicy policy = KnownPolicy.start(node, Path.of(program.stateDirectory()));
     try {
-      return new EngineApi(
-          HttpEndpoint.start(listeners, routes(program, node, managers, events, engine), SystemRoutes.headers(program),
-              new CrossOriginGuard(), new TaskProxy(engine, managers), new Passage(engine, node)), events);
+      Map<String, String> headers = SystemRoutes.headers(program);
+      AccessCheck check = new AccessCheck(policy, new OwnAudit(node),
+          List.of(new TaskProxy(engine, managers)::handle, new Passage(engine, node)::handle),
+          new TaskProxy(LocalEngine.hidden(), managers)::handle,
+          new FrontHandler(forOthers(program, node, managers, events, engine, policy), headers, Limits.USUAL));
+      List<Listener> withTokens = listeners.stream()
+          .map(listener -> listener instanceof Listener.Tls tls ? new Listener.TlsOrToken(tls, policy::hasTokens) : listener)
+          .toList();
+      return new EngineApi(HttpEndpoint.start(withTokens, forAdmins(program, node, managers, events, engine), headers,
+          new CrossOriginGuard(), check), events, policy);
     } catch (IOException | RuntimeException failure) {
       events.close();
+      policy.close();
       throw failure;
     }
   }
 
-  private static Routes routes(Program program, NodeLife node, Managers managers, EventLog events,
-      LocalEngine engine) {
+  private static Routes forAdmins(Program program, NodeLife node, Managers managers, EventLog events, LocalEngine engine) {
     Routes routes = new Routes();
     new SystemRoutes(program, node, engine).routes(routes);
     new Swarm(node, managers, events::catchUp).routes(routes);
     BuiltImages built = new BuiltImages();
     new ImageDigests(node, managers, engine, built).routes(routes);
+    new EventRoutes(events, engine).routes(routes);
+    return withObjects(routes, managers, engine, built);
+  }
+
+  /** @param engine is asked about registries alone; all other routes have a hidden one */
+  private static Routes forOthers(Program program, NodeLife node, Managers managers, EventLog events, LocalEngine engine,
+      KnownPolicy policy) {
+    Routes routes = new Routes();
+    LocalEngine hidden = LocalEngine.hidden();
+    new SystemRoutes(program, node, hidden).routes(routes);
+    ImageDigests.ofRegistries(routes, engine);
+    new EventRoutes(events, hidden, policy::rightsOfLimited).routes(routes);
+    return withObjects(routes, managers, hidden, new BuiltImages());
+  }
+
+  private static Routes withObjects(Routes routes, Managers managers, LocalEngine engine, BuiltImages built) {
     new Services(managers, built).routes(routes);
     new LogRoutes(managers).routes(routes);
     new Tasks(managers).routes(routes);
@@ -76,7 +114,6 @@ public final class EngineApi implements AutoCloseable {
     new Configs(managers).routes(routes);
     new Networks(managers, engine).routes(routes);
     new Volumes(managers, engine).routes(routes);
-    new EventRoutes(events, engine).routes(routes);
     WithoutEngine.routes(routes, engine);
     return routes;
   }
@@ -85,5 +122,32 @@ public final class EngineApi implements AutoCloseable {
   public void close() {
     endpoint.close();
     events.close();
+    policy.close();
+  }
+
+  /** Reports to the manager that this node has at the moment; without one a report is lost. */
+  private static final class OwnAudit implements AuditReporter {
+
+    private final NodeLife node;
+    private Optional<Channel> manager = Optional.empty();
+    private AuditReporter reporter = NONE;
+
+    OwnAudit(NodeLife node) {
+      this.node = node;
+    }
+
+    @Override
+    public void report(AuditEvent event) {
+      reporter().report(event);
+    }
+
+    private synchronized AuditReporter reporter() {
+      Optional<Channel> now = node.standing().managers();
+      if (!now.equals(manager)) {
+        manager = now;
+        reporter = now.map(AuditReporter::to).orElse(NONE);
+      }
+      return reporter;
+    }
   }
 }

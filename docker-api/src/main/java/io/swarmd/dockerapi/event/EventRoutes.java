@@ -1,5 +1,7 @@
 package io.swarmd.dockerapi.event;
 
+import io.swarmd.api.Annotations;
+import io.swarmd.api.v1.User;
 import io.swarmd.dockerapi.cluster.Filters;
 import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Failure;
@@ -8,6 +10,8 @@ import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.dockerapi.local.Following;
 import io.swarmd.dockerapi.local.LocalEngine;
+import io.swarmd.model.access.Rights;
+import io.swarmd.proto.CallingUser;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -16,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Streams live and past events: the cluster's, mixed with those of this node's Engine. */
@@ -26,10 +31,17 @@ public final class EventRoutes {
 
   private final EventLog log;
   private final LocalEngine engine;
+  private final Function<User, Rights> rights;
 
   public EventRoutes(EventLog log, LocalEngine engine) {
+    this(log, engine, user -> Rights.EVERYTHING);
+  }
+
+  /** @param rights of a reader; asked for each event, as they may change during a stream */
+  public EventRoutes(EventLog log, LocalEngine engine, Function<User, Rights> rights) {
     this.log = log;
     this.engine = engine;
+    this.rights = rights;
   }
 
   public void routes(Routes routes) {
@@ -44,8 +56,9 @@ public final class EventRoutes {
       throw Failure.invalid("since `" + call.text("since") + "` cannot be after until `" + call.text("until") + "`");
     }
     long first = since.isPresent() ? 0 : log.next();
+    User reader = CallingUser.current().orElse(CallingUser.UNKNOWN);
     Predicate<ClusterEvent> wanted = event -> event.nanos() >= since.orElse(0L)
-        && event.nanos() <= until.orElse(Long.MAX_VALUE) && filter.fits(event);
+        && event.nanos() <= until.orElse(Long.MAX_VALUE) && filter.fits(event) && isSeen(event, rights.apply(reader));
     JsonStream stream = JsonStream.wanted(call);
     return new Reply.Stream(stream.contentType(), (out, client) -> {
       AtomicBoolean gone = new AtomicBoolean();
@@ -60,6 +73,12 @@ public final class EventRoutes {
         others.await();
       }
     });
+  }
+
+  /** Nodes belong to no team, whatever their names and labels are. */
+  private static boolean isSeen(ClusterEvent event, Rights reader) {
+    return reader.seesAll() || (!event.type().equals("node")
+        && reader.owns(Annotations.newBuilder().setName(event.name()).putAllLabels(event.labels()).build()));
   }
 
   private interface Listener {

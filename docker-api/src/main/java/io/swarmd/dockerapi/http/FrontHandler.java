@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Handles every request: finds its version and route, runs the route, and sends errors in the format of Docker Engine. */
-final class FrontHandler extends Handler.Abstract {
+public final class FrontHandler extends Handler.Abstract {
 
   private static final Logger log = LoggerFactory.getLogger(FrontHandler.class);
 
@@ -44,7 +44,7 @@ final class FrontHandler extends Handler.Abstract {
   private final Limits limits;
 
   /** @param headers added to every response of a route */
-  FrontHandler(Routes routes, Map<String, String> headers, Limits limits) {
+  public FrontHandler(Routes routes, Map<String, String> headers, Limits limits) {
     this.routes = routes;
     this.headers = headers;
     this.limits = limits;
@@ -65,6 +65,19 @@ final class FrontHandler extends Handler.Abstract {
       } else {
         answer.fail(Failure.notFound("page not found"));
       }
+      skipBody(request);
+      callback.succeeded();
+    } catch (IOException gone) {
+      callback.failed(gone);
+    }
+    return true;
+  }
+
+  /** Answers with an error instead of a route, and returns true. */
+  public boolean refuse(Request request, Failure failure, Response response, Callback callback) {
+    try {
+      headers.forEach(response.getHeaders()::put);
+      new Answer(response, Target.of(request).version()).fail(failure);
       skipBody(request);
       callback.succeeded();
     } catch (IOException gone) {

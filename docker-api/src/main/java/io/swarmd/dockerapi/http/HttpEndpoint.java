@@ -1,5 +1,6 @@
 package io.swarmd.dockerapi.http;
 
+import io.swarmd.api.v1.User;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
@@ -22,7 +23,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import jdk.net.ExtendedSocketOptions;
 import org.eclipse.jetty.http.HostPortHttpField;
 import org.eclipse.jetty.http.HttpField;
@@ -85,6 +88,9 @@ public final class HttpEndpoint implements AutoCloseable {
      */
     record Unix(Path path, Optional<String> group) implements Listener {}
 
+    /** A unix socket whose clients all count as one user. */
+    record Limited(Unix socket, User user) implements Listener {}
+
     /** A unix socket that another program, such as systemd, opened and passed to this process. */
     record Passed() implements Listener {}
 
@@ -94,6 +100,13 @@ public final class HttpEndpoint implements AutoCloseable {
      * @param trust requires client certificates and verifies them
      */
     record Tls(String host, int port, SSLContext trust) implements Listener {}
+
+    /**
+     * A TCP port for clients with a certificate, and at times for those without one, whom the first handlers must then check.
+     *
+     * @param hasTokens whether a new connection may come without a certificate
+     */
+    record TlsOrToken(Tls port, BooleanSupplier hasTokens) implements Listener {}
 
     /**
      * A TCP port for all clients that the first handlers admit.
@@ -138,11 +151,13 @@ public final class HttpEndpoint implements AutoCloseable {
         AbstractConnector connector = connector(server, listener);
         connector.setIdleTimeout(limits.request().toMillis());
         connector.addBean(deadline, false);
+        connector.addBean(listener, false);
         server.addConnector(connector);
       }
       server.start();
       for (Listener listener : listeners) {
-        if (listener instanceof Listener.Unix(Path path, Optional<String> group)) {
+        Listener socket = listener instanceof Listener.Limited limited ? limited.socket() : listener;
+        if (socket instanceof Listener.Unix(Path path, Optional<String> group)) {
           setPermissions(path, group);
         }
       }
@@ -151,6 +166,11 @@ public final class HttpEndpoint implements AutoCloseable {
       stop(server);
       throw new IOException(name + " cannot listen: " + ListenFailure.text(failure), failure);
     }
+  }
+
+  /** Returns the listener at which a request arrived. */
+  public static Listener listenerOf(Request request) {
+    return request.getConnectionMetaData().getConnector().getBean(Listener.class);
   }
 
   /** Answers malformed requests with a short text. */
@@ -181,6 +201,9 @@ public final class HttpEndpoint implements AutoCloseable {
         connector.setAcceptQueueSize(QUEUE);
         yield connector;
       }
+      case Listener.Limited limited -> connector(server, limited.socket());
+      case Listener.TlsOrToken(Listener.Tls(String host, int port, SSLContext trust), BooleanSupplier hasTokens) ->
+          new TcpConnector(server, host, port, Optional.of(TcpConnector.tls(trust, true, hasTokens)), http());
       case Listener.Passed() -> new InheritedSocket(server, http());
       case Listener.Tls(String host, int port, SSLContext trust) ->
           new TcpConnector(server, host, port, Optional.of(TcpConnector.tls(trust, true)), http());
@@ -387,7 +410,20 @@ public final class HttpEndpoint implements AutoCloseable {
 
     /** @param asksClients whether clients need a certificate */
     static SslContextFactory.Server tls(SSLContext context, boolean asksClients) {
-      SslContextFactory.Server tls = new SslContextFactory.Server();
+      return tls(context, asksClients, () -> false);
+    }
+
+    /** @param isOptional whether the next client may show no certificate; one that it shows is verified all the same */
+    static SslContextFactory.Server tls(SSLContext context, boolean asksClients, BooleanSupplier isOptional) {
+      SslContextFactory.Server tls = new SslContextFactory.Server() {
+        @Override
+        public void customize(SSLEngine engine) {
+          super.customize(engine);
+          if (isOptional.getAsBoolean()) {
+            engine.setWantClientAuth(true);
+          }
+        }
+      };
       tls.setSslContext(context);
       tls.setNeedClientAuth(asksClients);
       return tls;

@@ -52,6 +52,13 @@ public final class ImageDigests {
     routes.get("/distribution/{name*}/json", this::find);
   }
 
+  /** For members of teams: only the registry is asked, and only with the client's own login. */
+  public static void ofRegistries(Routes routes, LocalEngine engine) {
+    routes.get("/distribution/{name*}/json", call ->
+        engine.askRegistry(call.target().replaceFirst("\\?.*", ""), call.header("X-Registry-Auth"))
+            .orElseThrow(() -> Failure.notFound("this node asks no registry about " + call.variable("name"))));
+  }
+
   private Reply find(Call call) {
     String name = call.variable("name");
     // The Engine alone does not know of images that came from a registry through another node.

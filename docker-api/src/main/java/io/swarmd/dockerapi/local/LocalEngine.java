@@ -52,13 +52,19 @@ public final class LocalEngine {
   private static final JsonMapper MAPPER = new JsonMapper();
 
   private final Supplier<Optional<SocketAddress>> address;
+  private final boolean isHidden;
   /** The headers of its last ping. */
   private volatile Map<String, String> abilities = Map.of();
   private volatile Optional<ApiVersion> version = Optional.empty();
   private volatile OldestVersion oldest = new OldestVersion(Optional.empty(), System.nanoTime() - OLDEST_NANOS);
 
   private LocalEngine(Supplier<Optional<SocketAddress>> address) {
+    this(address, false);
+  }
+
+  private LocalEngine(Supplier<Optional<SocketAddress>> address, boolean isHidden) {
     this.address = address;
+    this.isHidden = isHidden;
   }
 
   /** @param address {@code unix:///PATH} or {@code tcp://HOST:PORT} */
@@ -78,6 +84,15 @@ public final class LocalEngine {
 
   public static LocalEngine none() {
     return new LocalEngine(Optional::empty);
+  }
+
+  /** The Engine as users see it who are no admins: it has nothing, and refuses to create anything. */
+  public static LocalEngine hidden() {
+    return new LocalEngine(Optional::empty, true);
+  }
+
+  public boolean isHidden() {
+    return isHidden;
   }
 
   /** Explains why containers are unavailable while the Engine does not answer, and what to do. */
@@ -227,6 +242,10 @@ public final class LocalEngine {
   }
 
   private Optional<Reply> ask(String method, String target, Optional<JsonNode> body, HttpFields headers, int seconds) {
+    if (isHidden && method.equals("POST")) {
+      throw new Failure(403, "networks and volumes of a single node are for admins: teams create networks with --driver overlay, "
+          + "and volumes with --type or by a service's mount");
+    }
     EngineCall call = translate(EngineCall.of(method, target, body.orElse(MissingNode.getInstance())));
     // An Engine that did not answer the ping would only time out again.
     return version.flatMap(answering -> connect())

@@ -1,10 +1,12 @@
 package io.swarmd.dockerapi.local;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.swarmd.api.v1.User;
 import io.swarmd.dockerapi.http.Answer;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.GoneClient;
 import io.swarmd.dockerapi.http.Limits;
+import io.swarmd.dockerapi.http.RequestUser;
 import io.swarmd.dockerapi.http.Target;
 import io.swarmd.dockerapi.compat.OlderClient;
 import java.io.IOException;
@@ -76,7 +78,10 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
 
   private void pass(Request request, EngineRequest asked, Response response, Callback callback, GoneClient client)
       throws IOException {
-    exchange.ask(request.getMethod(), asked.target(), headers(request.getHeaders(), asked.length()));
+    // A user's token must not reach an Engine, nor the node of a task.
+    HttpFields given = RequestUser.of(request).getWay() != User.Way.TOKEN ? request.getHeaders()
+        : HttpFields.build(request.getHeaders()).remove(HttpHeader.AUTHORIZATION);
+    exchange.ask(request.getMethod(), asked.target(), headers(given, asked.length()));
     CompletableFuture<Void> sent = asked.length() == 0 ? CompletableFuture.completedFuture(null)
         : CompletableFuture.runAsync(() -> send(exchange, asked), THREADS);
     if (!request.getHeaders().contains(HttpHeader.UPGRADE)) {

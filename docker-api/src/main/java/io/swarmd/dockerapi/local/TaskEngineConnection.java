@@ -56,6 +56,7 @@ final class TaskEngineConnection implements EngineConnection {
   /** Keeps the node's own error text: it says what to do, and no client matches on it. */
   static Failure failure(Status refused) {
     int status = switch (refused.getCode()) {
+      case PERMISSION_DENIED -> 403;
       case NOT_FOUND -> 404;
       case INVALID_ARGUMENT -> 400;
       case FAILED_PRECONDITION -> 409;

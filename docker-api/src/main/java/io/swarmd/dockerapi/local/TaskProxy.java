@@ -7,13 +7,16 @@ import io.grpc.Status;
 import io.grpc.StatusException;
 import io.swarmd.api.v1.FindTaskRequest;
 import io.swarmd.api.v1.FindTaskResponse;
+import io.swarmd.api.v1.User;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Answer;
 import io.swarmd.dockerapi.http.ApiVersion;
 import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.dockerapi.http.RequestUser;
 import io.swarmd.dockerapi.http.Target;
 import io.swarmd.dockerapi.compat.AcceptedVersions;
 import io.swarmd.dockerapi.compat.EngineCall;
+import io.swarmd.dockerapi.shape.Member;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,6 +25,7 @@ import java.net.URLEncoder;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -46,7 +50,7 @@ public final class TaskProxy extends Handler.Abstract {
   private final LocalEngine engine;
   private final Managers managers;
 
-  /** @param engine is asked first about every container */
+  /** @param engine is asked first about every container; with a hidden one, commands get no privileges */
   public TaskProxy(LocalEngine engine, Managers managers) {
     this.engine = engine;
     this.managers = managers;
@@ -62,11 +66,13 @@ public final class TaskProxy extends Handler.Abstract {
         return false;
       }
       refuseToHide(request, asked.get(), task.get());
-      TaskRequest.Body body = asked.get().body(request);
+      TaskRequest.Body body = asked.get().body(request, engine.isHidden());
       String taskId = task.get().getTaskId();
       TaskEngineConnection line = TaskEngineConnection.open(managers, taskId, Client.of(request), body.purpose());
       new Relay(new EngineExchange(line), headers -> { }, "the Engine of the task").carry(request,
           () -> asked.get().prepare(request, body, taskId, line.version()), response, callback);
+    } catch (Privileged asksTooMuch) {
+      throw new Failure(403, "members of teams may not run a command with --privileged");
     } catch (Failure refused) {
       new Answer(response, target.version()).fail(refused);
       callback.succeeded();
@@ -87,7 +93,8 @@ public final class TaskProxy extends Handler.Abstract {
     try {
       return Optional.of(managers.connections().findTask(FindTaskRequest.newBuilder().setReference(reference).build()));
     } catch (StatusException refused) {
-      if (refused.getStatus().getCode() == Status.Code.INVALID_ARGUMENT) {
+      if (refused.getStatus().getCode() == Status.Code.INVALID_ARGUMENT
+          || refused.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
         throw TaskEngineConnection.failure(refused.getStatus());
       }
       return Optional.empty();
@@ -125,6 +132,8 @@ public final class TaskProxy extends Handler.Abstract {
     /** Names of requests in the managers' log; read-only requests are not logged. */
     private static final Map<String, String> PURPOSES = Map.of("GET /archive", "docker cp", "PUT /archive", "docker cp",
         "POST /attach", "docker attach", "GET /export", "docker export");
+    private static final List<String> PLAIN_COMMAND = List.of("AttachStdin", "AttachStdout", "AttachStderr", "ConsoleSize",
+        "DetachKeys", "Tty", "Env", "Cmd", "User", "WorkingDir");
     private static final int BODY_MOST_BYTES = 4 << 20;
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -166,7 +175,7 @@ public final class TaskProxy extends Handler.Abstract {
     record Body(InputStream stream, long length, String purpose) {}
 
     /** Reads the body only when it creates an {@code exec}, since the log contains its command. */
-    Body body(Request request) throws IOException {
+    Body body(Request request, boolean isOfMember) throws IOException {
       InputStream stream = Content.Source.asInputStream(request);
       if (!begins(request.getMethod())) {
         return new Body(stream, request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING) ? -1
@@ -177,7 +186,24 @@ public final class TaskProxy extends Handler.Abstract {
       if (body.length > BODY_MOST_BYTES) {
         throw new Failure(413, "the body of the request is larger than " + BODY_MOST_BYTES + " bytes");
       }
-      return new Body(new ByteArrayInputStream(body), body.length, "docker exec " + program(body));
+      byte[] sent = isOfMember ? withoutPrivileges(body) : body;
+      return new Body(new ByteArrayInputStream(sent), sent.length, "docker exec " + program(sent));
+    }
+
+    /** Writes the body anew from known fields, so that the Engine cannot read anything else in it than this check does. */
+    private static byte[] withoutPrivileges(byte[] body) throws IOException {
+      JsonNode asked;
+      try {
+        asked = JSON.readTree(body);
+      } catch (IOException malformed) {
+        throw Failure.invalid("invalid JSON in the body of the request");
+      }
+      if (Member.find(asked, "Privileged").filter(JsonNode::asBoolean).isPresent()) {
+        throw new Privileged();
+      }
+      ObjectNode plain = JSON.createObjectNode();
+      PLAIN_COMMAND.forEach(name -> Member.find(asked, name).ifPresent(value -> plain.set(name, value)));
+      return JSON.writeValueAsBytes(plain);
     }
 
     private static String program(byte[] body) {
@@ -204,6 +230,12 @@ public final class TaskProxy extends Handler.Abstract {
     }
   }
 
+  /** A member asks for a privileged command. The access check answers that, as it also reports it to the audit log. */
+  private static final class Privileged extends IOException {
+
+    private static final long serialVersionUID = 1;
+  }
+
   /** Identifies the user of a connection, by the unix socket's credentials or the client certificate. */
   private static final class Client {
 
@@ -213,6 +245,10 @@ public final class TaskProxy extends Handler.Abstract {
 
     /** Returns a short description for logs. */
     static String of(Request request) {
+      User user = RequestUser.of(request);
+      if (user.getWay() == User.Way.TOKEN) {
+        return "the docker client with token " + user.getName();
+      }
       EndPoint way = request.getConnectionMetaData().getConnection().getEndPoint();
       EndPoint.SslSessionData tls = way.getSslSessionData();
       if (tls != null) {

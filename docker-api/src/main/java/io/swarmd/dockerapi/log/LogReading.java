@@ -55,7 +55,8 @@ public final class LogReading {
    * Returns whether to reconnect. During a change of leader managers answer with several codes; only a refused request is final.
    */
   private boolean isCut(Status end) {
-    return request.getOptions().getFollow() && !end.isOk() && end.getCode() != Status.Code.INVALID_ARGUMENT;
+    return request.getOptions().getFollow() && !end.isOk() && end.getCode() != Status.Code.INVALID_ARGUMENT
+        && end.getCode() != Status.Code.PERMISSION_DENIED;
   }
 
   /** Returns the status with which the managers ended the stream. */

@@ -3,6 +3,7 @@ package io.swarmd.dockerapi.system;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Cluster;
 import io.swarmd.api.ListClustersRequest;
@@ -127,7 +128,7 @@ public final class SystemRoutes {
           .put("KernelVersion", program.kernel()).put("OperatingSystem", program.operatingSystem()).put("OSType", "linux")
           .put("Architecture", program.architecture()).put("NCPU", program.processors())
           .put("MemTotal", program.memoryBytes()).put("Name", program.hostname())
-          .put("ServerVersion", program.version()).put("DockerRootDir", program.stateDirectory());
+          .put("ServerVersion", program.version()).put("DockerRootDir", engine.isHidden() ? "" : program.stateDirectory());
       json.putObject("Plugins").put("Volume", (String) null).put("Network", (String) null).put("Log", (String) null);
       json.putArray("SecurityOptions");
       return json;
@@ -143,7 +144,7 @@ public final class SystemRoutes {
         ArrayNode peers = json.putArray("RemoteManagers");
         standing.peers().forEach(peer -> peers.addObject().put("NodeID", peer.nodeId()).put("Addr", peer.address()));
       }
-      standing.managers().ifPresent(channel -> addCluster(json, new Managers(() -> channel)));
+      standing.managers().ifPresent(channel -> addCluster(json, new Managers(() -> channel).forUsers()));
       return json;
     }
 
@@ -165,7 +166,10 @@ public final class SystemRoutes {
           json.putArray("Warnings").add(TWO_MANAGERS);
         }
       } catch (StatusRuntimeException unavailable) {
-        json.put("Error", Failure.of(unavailable).getMessage());
+        // What a user may not see is left out, and no error of the node.
+        if (unavailable.getStatus().getCode() != Status.Code.PERMISSION_DENIED) {
+          json.put("Error", Failure.of(unavailable).getMessage());
+        }
       }
     }
   }

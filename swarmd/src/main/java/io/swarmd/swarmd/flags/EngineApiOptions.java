@@ -1,6 +1,7 @@
 package io.swarmd.swarmd.flags;
 
 import io.swarmd.agent.docker.DockerSocket;
+import io.swarmd.api.v1.User;
 import io.swarmd.dockerapi.http.HttpEndpoint.Listener;
 import io.swarmd.dockerapi.http.InheritedSocket;
 import io.swarmd.identity.IdentityException;
@@ -10,6 +11,8 @@ import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
 /** Flags for the Docker API: its addresses and allowed clients. The certificate flags have the same names as dockerd's. */
@@ -18,10 +21,15 @@ public final class EngineApiOptions {
   private static final String UNIX = "unix://";
   private static final String TCP = "tcp://";
   private static final String PASSED = "fd://";
+  /** An address with rights of its own. A path may have commas, as long as no {@code =} follows. */
+  private static final Pattern LIMITED = Pattern.compile("(.*?),([^,=/]*=.*)");
+  private static final String VIEWER = "role=viewer";
+  private static final String TEAM = "team=";
 
   @Option(names = "--listen-engine-api", paramLabel = "ADDRESS",
       description = "Where the docker command line reaches this node: unix:///PATH, fd:// for a socket of systemd, or "
-          + "tcp://HOST:PORT with --tlsverify; may be repeated. Without a cluster the node then waits for 'docker swarm init' or 'join'")
+          + "tcp://HOST:PORT with --tlsverify; may be repeated. unix:///PATH,role=viewer only reads, and "
+          + "unix:///PATH,team=NAME has the rights of that team. Without a cluster the node then waits for 'docker swarm init' or 'join'")
   List<String> listen = List.of();
 
   @Option(names = "--engine-api-group", paramLabel = "GROUP",
@@ -49,10 +57,11 @@ public final class EngineApiOptions {
     return listen.stream().anyMatch(address -> address.startsWith(TCP));
   }
 
-  /** The socket on which containers of this machine can reach this node, if any. */
+  /** The socket on which containers of this machine can reach this node, if any; never one with limited rights. */
   public Optional<DockerSocket> socket() {
-    return listen.stream().map(address -> new DockerSocket(Path.of(opened(address).replaceFirst("^" + UNIX, "")),
-        address.equals(PASSED))).filter(socket -> socket.path().isAbsolute()).findFirst();
+    return listen.stream().filter(address -> !LIMITED.matcher(address).matches())
+        .map(address -> new DockerSocket(Path.of(opened(address).replaceFirst("^" + UNIX, "")), address.equals(PASSED)))
+        .filter(socket -> socket.path().isAbsolute()).findFirst();
   }
 
   /** Whether this node listens at the address. */
@@ -63,6 +72,7 @@ public final class EngineApiOptions {
   /** @param engineAddress where this node's Docker Engine is expected */
   void check(String engineAddress) {
     checkGroup();
+    checkLimited();
     listen.stream().map(EngineApiOptions::opened).forEach(address -> {
       if (place(address).equals(place(engineAddress))) {
         throw new InvalidOption("--listen-engine-api: " + address + " is where this node's Docker Engine is expected: "
@@ -81,6 +91,31 @@ public final class EngineApiOptions {
     });
   }
 
+  /** Of two listeners at one path the later would win, and its clients would get rights that were meant for others. */
+  private void checkLimited() {
+    for (String address : listen) {
+      if (limited(address).isPresent() && listen.stream().filter(other -> place(opened(other)).equals(place(opened(address))))
+          .count() > 1) {
+        throw new InvalidOption("--listen-engine-api: " + opened(address) + " is given twice: give each socket a path of its own");
+      }
+    }
+  }
+
+  /** The user that all clients of an address count as, if it names one. */
+  private static Optional<User> limited(String address) {
+    Matcher parts = LIMITED.matcher(address);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    String option = parts.group(2);
+    if (!address.startsWith(UNIX) || !(option.equals(VIEWER) || option.matches(TEAM + "[^,=\\s]+"))) {
+      throw new InvalidOption("--listen-engine-api: " + address + " is neither unix:///PATH," + VIEWER + " nor unix:///PATH,"
+          + TEAM + "NAME");
+    }
+    return Optional.of(option.equals(VIEWER) ? User.newBuilder().setWay(User.Way.VIEWER_LISTENER).setName("viewer").build()
+        : User.newBuilder().setWay(User.Way.TEAM_TASK).setName(option.substring(TEAM.length())).build());
+  }
+
   private void checkGroup() {
     try {
       if (!group.isEmpty()) {
@@ -91,8 +126,12 @@ public final class EngineApiOptions {
     }
   }
 
-  /** The address of a socket passed to this process; returns other addresses unchanged. */
+  /** The address of a socket passed to this process; returns other addresses without their options. */
   private static String opened(String address) {
+    Matcher parts = LIMITED.matcher(address);
+    if (parts.matches()) {
+      return parts.group(1);
+    }
     return !address.equals(PASSED) ? address : InheritedSocket.path().map(path -> UNIX + path).orElseThrow(() ->
         new InvalidOption("--listen-engine-api: fd:// needs a unix socket of systemd as standard input, as swarmd.socket "
             + "gives it: elsewhere use unix:///PATH"));
@@ -117,8 +156,9 @@ public final class EngineApiOptions {
       return new Listener.Passed();
     }
     if (address.startsWith(UNIX)) {
-      return new Listener.Unix(Path.of(address.substring(UNIX.length())),
+      Listener.Unix socket = new Listener.Unix(Path.of(opened(address).substring(UNIX.length())),
           Optional.of(group).filter(name -> !name.isEmpty()));
+      return limited(address).<Listener>map(user -> new Listener.Limited(socket, user)).orElse(socket);
     }
     HostAndPort tcp = hostAndPort(address);
     return new Listener.Tls(tcp.host(), tcp.port(), ClientTrust.of(authority, certificate, key));

@@ -1,0 +1,188 @@
+package io.swarmd.dockerapi.access;
+
+import io.swarmd.api.v1.Team;
+import io.swarmd.api.v1.User;
+import io.swarmd.dockerapi.access.AllowedCalls.Role;
+import io.swarmd.dockerapi.access.Callers.Caller;
+import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.dockerapi.http.FrontHandler;
+import io.swarmd.dockerapi.http.RequestUser;
+import io.swarmd.dockerapi.http.Target;
+import io.swarmd.model.access.Rights;
+import io.swarmd.proto.AuditReporter;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+
+/**
+ * The one check of all requests to the Docker API (teams sheet, 4.2). Only an admin's request, and a ping, gets past it. The others
+ * are answered here, by handlers that cannot reach this node's Engine.
+ */
+public final class AccessCheck extends Handler.Abstract {
+
+  private static final Set<String> PINGS = Set.of("GET /_ping", "HEAD /_ping");
+  private static final Pattern OF_TASK = Pattern.compile("/(containers|exec)/([^/]+)/[a-z]+");
+
+  /** A handler that may leave a request to the next. */
+  public interface Step {
+
+    boolean handle(Request request, Response response, Callback callback) throws IOException;
+  }
+
+  private final KnownPolicy policies;
+  private final AuditReporter audit;
+  private final Callers callers;
+  private final List<Step> forAdmins;
+  private final Step ownTasks;
+  private final FrontHandler forOthers;
+  /** The callers of requests that still run, and of upgraded connections. */
+  private final Map<EndPoint, Caller> running = Collections.synchronizedMap(new WeakHashMap<>());
+
+  /**
+   * Creates the check.
+   *
+   * @param forAdmins run before the server's routes
+   * @param ownTasks answers members about the containers of tasks; it throws the refusals that no manager has seen
+   * @param forOthers has the routes for all who are no admins
+   */
+  public AccessCheck(KnownPolicy policies, AuditReporter audit, List<Step> forAdmins, Step ownTasks, FrontHandler forOthers) {
+    this.audit = audit;
+    this.policies = policies;
+    this.callers = new Callers(policies);
+    this.forAdmins = forAdmins;
+    this.ownTasks = ownTasks;
+    this.forOthers = forOthers;
+    policies.onChange(this::closeWhatLostRights);
+  }
+
+  @Override
+  public boolean handle(Request request, Response response, Callback callback) throws IOException {
+    String path = Target.of(request).path();
+    if (PINGS.contains(request.getMethod() + " " + path)) {
+      return false;
+    }
+    Caller caller;
+    try {
+      caller = callers.of(request);
+      RequestUser.set(request, caller.user());
+      if (!caller.rights().admin()) {
+        check(caller, request.getMethod(), path);
+      }
+    } catch (Failure refused) {
+      audit(request, path, refused);
+      return forOthers.refuse(request, refused, response, callback);
+    }
+    if (!caller.user().getOwnsMachine()) {
+      remember(caller, request, response);
+    }
+    return RequestUser.during(request, () -> caller.rights().admin() ? ofAdmin(request, response, callback)
+        : ofOther(caller.rights(), path, request, response, callback));
+  }
+
+  private void audit(Request request, String path, Failure refusal) {
+    User user = RequestUser.of(request);
+    if (user.getWay() == User.Way.UNKNOWN) {
+      user = Callers.peer(request).orElseGet(() -> User.newBuilder().setAddress(RequestUser.address(request)).build());
+    }
+    audit.refused(user, request.getMethod() + " " + path, refusal.getMessage());
+  }
+
+  private static void check(Caller caller, String method, String path) {
+    Rights rights = caller.rights();
+    String who = describe(caller.user());
+    if (!rights.isKnown()) {
+      throw new Failure(403, rights.policy().filter(policy -> policy == KnownPolicy.UNREAD).isPresent()
+          ? "the cluster has an access policy, which only a running manager can read: "
+              + "on this node only root may use the Docker API now"
+          : who + " has no role in the access policy of this cluster");
+    }
+    Role needed = AllowedCalls.roleFor(method, path);
+    if (!needed.isIn(rights)) {
+      throw new Failure(403, who + " may not call " + method + " " + path + ": that is for " + needed.people());
+    }
+  }
+
+  private static String describe(User user) {
+    return switch (user.getWay()) {
+      case CERTIFICATE, SOCKET, OIDC -> "user " + user.getName();
+      case TOKEN -> "token " + user.getName();
+      case VIEWER_LISTENER -> "a client of the socket for viewers";
+      case TEAM_TASK -> "a task of team " + user.getName();
+      case UNKNOWN, UNRECOGNIZED -> "a client without a name";
+    };
+  }
+
+  private boolean ofAdmin(Request request, Response response, Callback callback) throws IOException {
+    for (Step step : forAdmins) {
+      if (step.handle(request, response, callback)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean ofOther(Rights rights, String path, Request request, Response response, Callback callback) throws IOException {
+    Matcher task = OF_TASK.matcher(path);
+    if (!task.matches()) {
+      return forOthers.handle(request, response, callback);
+    }
+    String kind = task.group(1).equals("exec") ? "exec instance" : "container";
+    try {
+      return (Role.MEMBER.isIn(rights) && ownTasks.handle(request, response, callback))
+          || forOthers.refuse(request, Failure.notFound("No such " + kind + ": " + task.group(2)), response, callback);
+    } catch (Failure refused) {
+      audit(request, path, refused);
+      return forOthers.refuse(request, refused, response, callback);
+    }
+  }
+
+  private void remember(Caller caller, Request request, Response response) {
+    EndPoint client = request.getConnectionMetaData().getConnection().getEndPoint();
+    running.put(client, caller);
+    Request.addCompletionListener(request, failure -> {
+      if (response.getStatus() != HttpStatus.SWITCHING_PROTOCOLS_101) {
+        running.remove(client);
+      }
+    });
+  }
+
+  /** Events, logs and shells may run for days, and must not outlast the right to them. */
+  private void closeWhatLostRights() {
+    Map<EndPoint, Caller> clients;
+    synchronized (running) {
+      clients = new HashMap<>(running);
+    }
+    clients.forEach((client, caller) -> {
+      Rights now = caller.rights().admin() ? Rights.of(Optional.of(caller.user()), policies.last())
+          : policies.rightsOfLimited(caller.user());
+      if (!keeps(caller.rights(), now) || lostToken(caller)) {
+        client.close();
+      }
+    });
+  }
+
+  private boolean lostToken(Caller caller) {
+    return caller.user().getWay() == User.Way.TOKEN && policies.last().filter(now -> caller.rights().policy().stream()
+        .flatMap(then -> then.message().getTokensList().stream()).filter(token -> token.getName().equals(caller.user().getName()))
+        .allMatch(now.message().getTokensList()::contains)).isEmpty();
+  }
+
+  private static boolean keeps(Rights before, Rights now) {
+    List<String> stacks = now.teams().stream().flatMap(team -> team.getStacksList().stream()).toList();
+    return now.admin() || (!before.admin() && (now.seesAll() || !before.seesAll())
+        && before.teams().stream().map(Team::getStacksList).allMatch(stacks::containsAll));
+  }
+}

@@ -1,0 +1,184 @@
+package io.swarmd.dockerapi.access;
+
+import io.grpc.Context;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.WatchActionKind;
+import io.swarmd.api.WatchMessage;
+import io.swarmd.api.WatchRequest;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.GetPolicyRequest;
+import io.swarmd.api.v1.GetPolicyResponse;
+import io.swarmd.api.v1.User;
+import io.swarmd.dockerapi.cluster.Managers;
+import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.dockerapi.swarm.ManagerGate;
+import io.swarmd.dockerapi.swarm.NodeLife;
+import io.swarmd.model.access.Policy;
+import io.swarmd.model.access.Rights;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What this node knows of the access policy (teams sheet, 4.3). A manager watches it, so that a cluster without one pays no call
+ * for a request. Thread-safe.
+ */
+public final class KnownPolicy implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(KnownPolicy.class);
+
+  /** Stands for a policy that exists but cannot be read here. It gives rights to the machine's owner alone. */
+  static final Policy UNREAD = new Policy(AccessPolicy.getDefaultInstance());
+
+  private static final long AGAIN_MILLIS = 1000;
+  /** How long a request waits for the leader before the last known policy counts. */
+  private static final long PATIENCE_MILLIS = 1000;
+  private static final WatchRequest CHANGES = WatchRequest.newBuilder().addEntries(WatchRequest.WatchEntry.newBuilder()
+      .setKind(Policy.ID).setActionValue(WatchActionKind.WATCH_ACTION_CREATE_VALUE | WatchActionKind.WATCH_ACTION_UPDATE_VALUE
+          | WatchActionKind.WATCH_ACTION_REMOVE_VALUE)).build();
+
+  private final NodeLife node;
+  private final Managers managers;
+  /** Exists while the cluster has a policy, for a start without a leader. It is empty, as the disk may have to be encrypted. */
+  private final Path marker;
+  private final Context.CancellableContext watching = Context.ROOT.withCancellation();
+  private volatile Optional<Policy> last;
+  private volatile boolean following;
+  private volatile Runnable onChange = () -> { };
+
+  private KnownPolicy(NodeLife node, Path stateDirectory) {
+    this.node = node;
+    this.managers = ManagerGate.managers(node);
+    this.marker = stateDirectory.resolve(Policy.MARKER);
+    this.last = Files.exists(marker) ? Optional.of(UNREAD) : Optional.empty();
+  }
+
+  public static KnownPolicy start(NodeLife node, Path stateDirectory) {
+    KnownPolicy policy = new KnownPolicy(node, stateDirectory);
+    Thread.ofVirtual().name("access-policy").start(policy.watching.wrap(policy::keepWatching));
+    return policy;
+  }
+
+  /** Sets what runs after {@link #last} has changed. */
+  void onChange(Runnable action) {
+    onChange = action;
+  }
+
+  /** Returns the last known policy, and never blocks. */
+  Optional<Policy> last() {
+    return last;
+  }
+
+  /** The rights of a user who came as no admin. The watch may lag behind the leader, and then gives no more than it knows. */
+  public Rights rightsOfLimited(User user) {
+    return last.orElse(UNREAD).rightsOf(user);
+  }
+
+  /** Whether clients may come with a token instead of a certificate. */
+  public boolean hasTokens() {
+    return last.filter(policy -> policy.message().getTokensCount() > 0).isPresent();
+  }
+
+  /** Returns the leader's policy, so that a change counts for the very next request; without a leader the last known one. */
+  Optional<Policy> current() {
+    Optional<Policy> known = last;
+    if (known.isEmpty() && following) {
+      return known;
+    }
+    try {
+      return ask();
+    } catch (Failure | StatusRuntimeException unanswered) {
+      return last.or(() -> Optional.of(UNREAD).filter(unread -> Files.exists(marker)));
+    }
+  }
+
+  private Optional<Policy> ask() {
+    GetPolicyResponse answer = managers.access().withDeadlineAfter(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+        .getPolicy(GetPolicyRequest.getDefaultInstance());
+    return !answer.hasPolicy() ? Optional.empty()
+        : last.filter(known -> known != UNREAD && known.message().equals(answer.getPolicy()))
+            .or(() -> Optional.of(new Policy(answer.getPolicy())));
+  }
+
+  private void keepWatching() {
+    while (!watching.isCancelled()) {
+      try (Context.CancellableContext attempt = watching.withCancellation()) {
+        attempt.run(this::watch);
+      } catch (Failure noManager) {
+        withoutManager();
+      } catch (StatusRuntimeException broken) {
+        log.debug("the access policy is not watched: {}", broken.getStatus());
+      }
+      following = false;
+      try {
+        TimeUnit.MILLISECONDS.sleep(AGAIN_MILLIS);
+      } catch (InterruptedException interrupted) {
+        return;
+      }
+    }
+  }
+
+  private void watch() {
+    Iterator<WatchMessage> messages = managers.watch().watch(CHANGES);
+    // The first message says that the watch runs: no change after the answer below is missed.
+    if (messages.hasNext()) {
+      set(first());
+      following = true;
+    }
+    while (messages.hasNext()) {
+      for (WatchMessage.Event event : messages.next().getEventsList()) {
+        if (event.getObject().getResource().getId().equals(Policy.ID)) {
+          set(event.getAction() == WatchActionKind.WATCH_ACTION_REMOVE ? Optional.empty()
+              : Optional.of(Policy.of(event.getObject().getResource())));
+        }
+      }
+    }
+  }
+
+  private Optional<Policy> first() {
+    try {
+      return ask();
+    } catch (StatusRuntimeException refused) {
+      if (refused.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+        throw refused;
+      }
+      return last; // the leader is of a release without policies
+    }
+  }
+
+  /** A worker never reads the policy, and what it read as a manager goes out of date. Leaving the swarm deletes the marker. */
+  private void withoutManager() {
+    NodeLife.Standing standing = node.standing();
+    Optional<Policy> known = !Files.exists(marker) && (!standing.isManager() || standing.state() == NodeLife.State.INACTIVE)
+        ? Optional.empty() : standing.isManager() ? last : Optional.of(UNREAD);
+    if (!known.equals(last)) {
+      last = known;
+      onChange.run();
+    }
+  }
+
+  private void set(Optional<Policy> policy) {
+    last = policy;
+    onChange.run();
+    try {
+      if (policy.isEmpty()) {
+        Files.deleteIfExists(marker);
+      } else if (!Files.exists(marker)) {
+        Files.write(marker, new byte[0]);
+      }
+    } catch (IOException failed) {
+      log.warn("{} does not show whether the cluster has an access policy: {}", marker, failed.toString());
+    }
+  }
+
+  @Override
+  public void close() {
+    watching.cancel(null);
+  }
+}
