@@ -3,15 +3,20 @@ package io.swarmd.controlapi.call;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.swarmd.api.v1.User;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.FailureCause;
+import io.swarmd.model.access.Rights;
+import io.swarmd.proto.CallingUser;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreException;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.group.ManagerGroup;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,7 +28,7 @@ import java.util.function.Supplier;
 /**
  * Runs the calls of the Control service. A read sees everything that was committed before it (control sheet, 1.13); a write is
  * one transaction. Every call ends, see {@link Waiting}. Responses are computed and sent by the workers, never on the store's
- * loop. Thread-safe.
+ * loop. Rules see and write only what the calling user may (teams sheet, section 2). Thread-safe.
  */
 public final class Calls {
 
@@ -35,6 +40,7 @@ public final class Calls {
   private final EventLoop loop;
   private final LeaderAbsence absence;
   private final Waiting waiting;
+  private final StoredPolicy policy = new StoredPolicy();
 
   public Calls(Environment environment, Store store, ManagerGroup managers, Executor workers) {
     this.store = store;
@@ -51,11 +57,12 @@ public final class Calls {
    */
   public <R> void read(StreamObserver<R> observer, Supplier<Function<StoreView, R>> prepare) {
     answer(observer, () -> {
+      Optional<User> user = CallingUser.current();
       Function<StoreView, R> rule = prepare.get();
       CompletableFuture<Void> visible = new CompletableFuture<>();
       waiting.add(visible);
       awaitBarrier(visible, BARRIER_TRIES);
-      return visible.thenApplyAsync(reached -> rule.apply(store.view()), workers);
+      return visible.thenApplyAsync(reached -> rule.apply(policy.visibleTo(user, store.view())), workers);
     });
   }
 
@@ -86,13 +93,22 @@ public final class Calls {
     answer(observer, () -> {
       Function<StoreView, CompletableFuture<Function<Transaction, R>>> rule = prepare.get();
       if (store.leading().isPresent()) {
-        return rule.apply(store.view()).thenCompose(this::written);
+        Optional<User> user = CallingUser.current();
+        return rule.apply(policy.visibleTo(user, store.view())).thenCompose(closure -> written(checked(closure, user)));
       }
       // A newly elected leader that is not ready yet also gets calls, and may not know all objects.
       return written(transaction -> {
         throw new StoreException(StoreException.Reason.NOT_LEADER);
       });
     });
+  }
+
+  /** The rights are those of the head, so a change of the policy counts for the very next write. */
+  private <R> Function<Transaction, R> checked(Function<Transaction, R> closure, Optional<User> user) {
+    return user.isEmpty() ? closure : head -> {
+      Rights rights = policy.rightsOf(user, head);
+      return rights.admin() ? closure.apply(head) : CheckedTransaction.run(closure, head, user.get(), rights);
+    };
   }
 
   private <R> CompletableFuture<R> written(Function<Transaction, R> closure) {

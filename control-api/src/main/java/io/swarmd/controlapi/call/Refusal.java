@@ -2,6 +2,7 @@ package io.swarmd.controlapi.call;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.swarmd.api.v1.User;
 
 /** Creates gRPC errors with the codes and texts that clients match on. */
 public final class Refusal {
@@ -31,6 +32,18 @@ public final class Refusal {
 
   public static StatusRuntimeException unimplemented(String text) {
     return of(Status.UNIMPLEMENTED, text);
+  }
+
+  /** @param what follows "may not" */
+  public static StatusRuntimeException denied(User user, String what) {
+    String who = switch (user.getWay()) {
+      case UNKNOWN, UNRECOGNIZED -> "an unknown user";
+      case VIEWER_LISTENER -> "a viewer";
+      case TEAM_TASK -> "a task of team " + user.getName();
+      case TOKEN -> "token " + user.getName();
+      case CERTIFICATE, SOCKET, OIDC -> "user " + user.getName();
+    };
+    return of(Status.PERMISSION_DENIED, who + " may not " + what);
   }
 
   public static StatusRuntimeException of(Status status, String text) {

@@ -1,10 +1,15 @@
 package io.swarmd.controlapi.service;
 
+import io.swarmd.api.EndpointSpec;
+import io.swarmd.api.PortConfig;
+import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.model.port.PortConflict;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.access.VisibleObjects;
+import java.util.List;
 
 /** Finds conflicts between published ports of services (control sheet, 7.4). Reads all services, so it needs a snapshot. */
 final class PortUse {
@@ -16,5 +21,11 @@ final class PortUse {
     PortConflict.withOthers(spec.getEndpoint(), ownId, snapshot.all(Table.SERVICE)).ifPresent(conflict -> {
       throw Refusal.invalidArgument(conflict);
     });
+    List<Service> hidden = spec.getEndpoint().getPortsCount() == 0 ? List.of() : VisibleObjects.hidden(snapshot, Table.SERVICE);
+    for (PortConfig port : spec.getEndpoint().getPortsList()) {
+      if (PortConflict.withOthers(EndpointSpec.newBuilder().addPorts(port).build(), ownId, hidden).isPresent()) {
+        throw Refusal.invalidArgument("port '" + port.getPublishedPort() + "' is already in use by another service");
+      }
+    }
   }
 }

@@ -18,14 +18,19 @@ import io.swarmd.api.Volume;
 import io.swarmd.api.WatchActionKind;
 import io.swarmd.api.WatchMessage;
 import io.swarmd.api.WatchRequest;
+import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.model.access.Rights;
+import io.swarmd.proto.CallingUser;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Subscription;
 import io.swarmd.store.Table;
+import io.swarmd.store.access.StoredPolicy;
+import io.swarmd.store.access.VisibleObjects;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
@@ -49,7 +54,10 @@ final class ClientWatch implements Subscription.Watcher {
   private final ServerCallStreamObserver<WatchMessage> client;
   private final EventLoop loop;
   private final Consumer<ClientWatch> onEnd;
+  private final Optional<User> user = CallingUser.current();
+  private final StoredPolicy policy = new StoredPolicy();
   private final Queue<WatchMessage> unsent = new ArrayDeque<>();
+  private Store store;
   private Subscription subscription;
   private long liveAfter;
   private boolean ended;
@@ -74,6 +82,7 @@ final class ClientWatch implements Subscription.Watcher {
       onEnd.accept(this);
       return;
     }
+    this.store = store;
     unsent.add(WatchMessage.getDefaultInstance());
     liveAfter = store.view().version();
     if (request.hasResumeFrom()) {
@@ -106,7 +115,9 @@ final class ClientWatch implements Subscription.Watcher {
       return;
     }
     boolean withOldObjects = request.getIncludeOldObject() && changes.version() > liveAfter;
-    Events.message(request.getEntriesList(), changes, withOldObjects).ifPresent(unsent::add);
+    // Replayed events, too, are shown by today's policy.
+    Rights rights = user.isEmpty() ? Rights.EVERYTHING : policy.rightsOf(user, store.view());
+    Events.message(request.getEntriesList(), changes, withOldObjects, rights).ifPresent(unsent::add);
     if (unsent.size() > MAX_UNSENT) {
       onResync(changes.after());
     } else {
@@ -166,9 +177,14 @@ final class ClientWatch implements Subscription.Watcher {
 
     /** Returns a message with all matching events in their order; empty when there are none. */
     static Optional<WatchMessage> message(
-        List<WatchRequest.WatchEntry> entries, ChangeSet changes, boolean withOldObjects) {
+        List<WatchRequest.WatchEntry> entries, ChangeSet changes, boolean withOldObjects, Rights rights) {
       WatchMessage.Builder message = WatchMessage.newBuilder();
-      for (Change<?> change : changes.changes().stream().flatMap(Events::shown).toList()) {
+      Stream<Change<?>> shown = changes.changes().stream().flatMap(Events::shown);
+      if (!rights.admin()) {
+        VisibleObjects visible = new VisibleObjects(changes.after(), rights);
+        shown = shown.flatMap(change -> seen(change, visible).stream());
+      }
+      for (Change<?> change : shown.toList()) {
         if (entries.stream().anyMatch(entry -> wanted(entry, change))) {
           message.addEvents(event(change, withOldObjects));
         }
@@ -184,6 +200,21 @@ final class ClientWatch implements Subscription.Watcher {
       }
       return change instanceof Change.Updated<T> updated && !change.table().isFormer(updated.old())
           ? Stream.of(new Change.Deleted<>(change.table(), updated.old())) : Stream.empty();
+    }
+
+    /** For a user, an object that moves to another team is removed, and one that comes from there is created. */
+    private static <T extends Message> Optional<Change<T>> seen(Change<T> change, VisibleObjects visible) {
+      Table<T> table = change.table();
+      Optional<T> object = visible.shown(change.object());
+      return switch (change) {
+        case Change.Created<T> _ -> object.map(shown -> new Change.Created<>(table, shown));
+        case Change.Deleted<T> _ -> object.map(shown -> new Change.Deleted<>(table, shown));
+        case Change.Updated<T> updated -> {
+          Optional<T> old = visible.shown(updated.old());
+          yield object.isEmpty() ? old.map(shown -> new Change.Deleted<>(table, shown)) : Optional.of(
+              old.isEmpty() ? new Change.Created<>(table, object.get()) : new Change.Updated<>(table, object.get(), old.get()));
+        }
+      };
     }
 
     private static boolean wanted(WatchRequest.WatchEntry entry, Change<?> change) {

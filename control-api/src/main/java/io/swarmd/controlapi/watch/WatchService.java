@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The Watch service. Every manager serves it from its own store. It hides nothing from watchers, so only managers may use it over
- * the network. A watch that resumes from the last received version misses nothing.
+ * The Watch service. Every manager serves it from its own store. It hides nothing from managers and admins, and other users
+ * get what they may see. A watch that resumes from the last received version misses nothing.
  */
 public final class WatchService extends WatchGrpc.WatchImplBase {
 

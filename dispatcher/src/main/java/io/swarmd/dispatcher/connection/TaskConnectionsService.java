@@ -14,7 +14,9 @@ import io.swarmd.api.v1.ToTask;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.task.TaskName;
+import io.swarmd.proto.CallingUser;
 import io.swarmd.store.Store;
+import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.group.ManagerGroup;
 import java.util.Optional;
 
@@ -25,6 +27,7 @@ import java.util.Optional;
 public final class TaskConnectionsService extends TaskConnectionsGrpc.TaskConnectionsImplBase {
 
   private final Store store;
+  private final StoredPolicy policy = new StoredPolicy();
   private final Connections connections;
   private final ConnectionRequester asking;
 
@@ -39,7 +42,7 @@ public final class TaskConnectionsService extends TaskConnectionsGrpc.TaskConnec
   @Override
   public void findTask(FindTaskRequest request, StreamObserver<FindTaskResponse> answer) {
     try {
-      TaskSearch search = new TaskSearch(store.view());
+      TaskSearch search = new TaskSearch(policy.visibleTo(CallingUser.current(), store.view()));
       Task task = request.getByPlace()
           ? search.findOrPlaced(request.getReference()) : search.find(request.getReference());
       answer.onNext(FindTaskResponse.newBuilder().setTaskId(task.getId()).setName(TaskName.of(task))

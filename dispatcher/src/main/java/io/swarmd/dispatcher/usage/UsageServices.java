@@ -10,6 +10,7 @@ import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.UsageGrpc;
 import io.swarmd.api.v1.UsageReportsGrpc;
 import io.swarmd.identity.Caller;
+import io.swarmd.proto.CallingUser;
 import java.util.concurrent.CompletableFuture;
 
 /** The gRPC services in front of a {@link UsageTracker}. */
@@ -36,7 +37,7 @@ public final class UsageServices {
           observer.onError(Status.INVALID_ARGUMENT.withDescription("history needs either service_id or node_id")
               .asRuntimeException());
         } else {
-          answer(tracker.list(request), observer);
+          answer(tracker.list(request, CallingUser.current()), observer);
         }
       }
     };

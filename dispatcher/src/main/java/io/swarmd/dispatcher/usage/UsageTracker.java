@@ -8,14 +8,18 @@ import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.api.v1.UsageOf;
 import io.swarmd.api.v1.UsagePoint;
+import io.swarmd.api.v1.User;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.model.access.Rights;
 import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.scaling.TaskUse;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.access.StoredPolicy;
+import io.swarmd.store.access.VisibleObjects;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -42,6 +46,7 @@ public final class UsageTracker implements TaskUse {
   private final Environment environment;
   private final EventLoop loop;
   private final Store store;
+  private final StoredPolicy policy = new StoredPolicy();
   private final RequestTracker requests;
   private final Map<String, NodeReport> nodes = new HashMap<>();
   private final Curves serviceCurves = new Curves();
@@ -150,21 +155,34 @@ public final class UsageTracker implements TaskUse {
   }
 
   public CompletableFuture<ListUsageResponse> list(ListUsageRequest request) {
-    return CompletableFuture.supplyAsync(() -> answer(request), loop);
+    return list(request, Optional.empty());
   }
 
-  private ListUsageResponse answer(ListUsageRequest request) {
+  /** Sums up only the tasks that the user sees. */
+  CompletableFuture<ListUsageResponse> list(ListUsageRequest request, Optional<User> user) {
+    return CompletableFuture.supplyAsync(() -> answer(request, user), loop);
+  }
+
+  private ListUsageResponse answer(ListUsageRequest request, Optional<User> user) {
+    StoreView view = store.view();
+    Rights rights = policy.rightsOf(user, view);
     long now = environment.monotonicNanos();
     List<Measured> tasks = current(
         request.getNodeId().isEmpty() ? nodes.values().stream() : Stream.ofNullable(nodes.get(request.getNodeId())),
         request.getServiceId(), now);
+    boolean history = request.getHistory();
+    if (!rights.seesAll()) {
+      StoreView visible = VisibleObjects.of(view, rights);
+      tasks = tasks.stream().filter(task -> visible.get(Table.TASK, task.taskId()).isPresent()).toList();
+      history = history && visible.get(Table.SERVICE, request.getServiceId()).isPresent();
+    }
     ListUsageResponse.Builder answer = ListUsageResponse.newBuilder()
         .addAllServices(rows(tasks, Measured::serviceId)).addAllNodes(rows(tasks, Measured::nodeId));
     if (request.getTasks()) {
       answer.addAllTasks(rows(tasks, Measured::taskId));
       answer.getTasksBuilderList().forEach(task -> requests.shown(task.getId()).ifPresent(task::setRequests));
     }
-    if (request.getHistory()) {
+    if (history) {
       answer.addAllHistory(request.getServiceId().isEmpty()
           ? nodeCurves.points(request.getNodeId(), now) : serviceCurves.points(request.getServiceId(), now));
     }

@@ -6,10 +6,14 @@ import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import io.swarmd.api.WatchMessage;
+import io.swarmd.api.v1.ScheduledCommands;
+import io.swarmd.api.v1.ServiceVersions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -123,12 +127,27 @@ public final class VisibleFields {
   /** Messages that are removed as a whole, since hiding their text would leave meaningless shells. */
   private static final Set<String> SECRET_MESSAGES = Set.of("ContainerSpec.PullOptions", "EncryptionKey");
 
-  /** By message type, the fields that are hidden or contain hidden fields; most types have none and need no copy. */
-  private static final Map<Descriptor, List<FieldDescriptor>> HIDING = new HashMap<>();
+  /** Public fields that viewers do not get, as people write passwords into commands. */
+  private static final Map<String, Set<String>> NOT_FOR_VIEWERS = parse("""
+      ContainerSpec command args
+      HealthConfig test
+      """);
 
-  static {
-    findHiding(WatchMessage.getDescriptor()); // contains every kind of stored object
-  }
+  /** Further fields that viewers get. Callers take private keys out of the certificates first. */
+  private static final Map<String, Set<String>> VIEWERS = parse("""
+      CommandEnd error
+      Node swarmd_beside
+      NodeTLSInfo trust_root cert_issuer_subject cert_issuer_public_key
+      RootCA ca_cert
+      ScheduledCommand name task
+      """);
+
+  /** Labels whose values are commands or their environment. */
+  private static final Pattern COMMAND_LABEL = Pattern.compile("(?is)ofelia\\..*\\.(command|environment)");
+
+  private static final Filter FOR_USERS = new Filter(VisibleFields::isForUsers, false);
+  private static final Filter FOR_VIEWERS = new Filter(
+      field -> isPublic(field) && !contains(NOT_FOR_VIEWERS, field) || contains(VIEWERS, field), true);
 
   private VisibleFields() {}
 
@@ -146,26 +165,13 @@ public final class VisibleFields {
    * Returns what users of the cluster may see of a stored object, of a part of one, or of a watch message. Messages with
    * hidden fields also lose the fields that this release does not know.
    */
-  @SuppressWarnings("unchecked")
   public static <M extends Message> M of(M message) {
-    List<FieldDescriptor> hiding = HIDING.get(message.getDescriptorForType());
-    if (hiding == null) {
-      throw new IllegalArgumentException(message.getDescriptorForType().getFullName() + " is not part of a stored object");
-    }
-    if (hiding.isEmpty()) {
-      return message;
-    }
-    Message.Builder visible = message.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance());
-    for (FieldDescriptor field : hiding) {
-      if (isHidden(field)) {
-        visible.clearField(field);
-      } else if (field.isRepeated()) {
-        visible.setField(field, ((List<?>) message.getField(field)).stream().map(part -> of((Message) part)).toList());
-      } else if (message.hasField(field)) {
-        visible.setField(field, of((Message) message.getField(field)));
-      }
-    }
-    return (M) visible.build();
+    return FOR_USERS.apply(message);
+  }
+
+  /** Like {@link #of}, for those who may see an object but not its contents. Also takes the payloads of services' resources. */
+  public static <M extends Message> M forViewers(M message) {
+    return FOR_VIEWERS.apply(message);
   }
 
   /** Returns all listed fields, as {@code Message.field}. */
@@ -179,24 +185,6 @@ public final class VisibleFields {
     return message.getFullName().substring(message.getFile().getPackage().length() + 1);
   }
 
-  private static boolean isHidden(FieldDescriptor field) {
-    return switch (field.getJavaType()) {
-      case STRING, BYTE_STRING -> !isForUsers(field);
-      case MESSAGE -> SECRET_MESSAGES.contains(name(field.getMessageType()));
-      default -> false;
-    };
-  }
-
-  private static List<FieldDescriptor> findHiding(Descriptor message) {
-    List<FieldDescriptor> found = HIDING.get(message);
-    if (found == null) {
-      found = message.getFields().stream().filter(field -> isHidden(field)
-          || field.getJavaType() == JavaType.MESSAGE && !findHiding(field.getMessageType()).isEmpty()).toList();
-      HIDING.put(message, found);
-    }
-    return found;
-  }
-
   private static boolean contains(Map<String, Set<String>> list, FieldDescriptor field) {
     return list.getOrDefault(name(field.getContainingType()), Set.of()).contains(field.getName());
   }
@@ -204,5 +192,75 @@ public final class VisibleFields {
   private static Map<String, Set<String>> parse(String list) {
     return list.lines().map(line -> line.split(" ", 2))
         .collect(Collectors.toMap(words -> words[0], words -> Set.of(words[1].split(" "))));
+  }
+
+  /** Removes what one kind of reader may not see. */
+  private static final class Filter {
+
+    private final Predicate<FieldDescriptor> visible;
+    private final boolean hidesCommandLabels;
+    /** By message type, the fields that are hidden or contain hidden fields; most types have none and need no copy. */
+    private final Map<Descriptor, List<FieldDescriptor>> hiding = new HashMap<>();
+
+    Filter(Predicate<FieldDescriptor> visible, boolean hidesCommandLabels) {
+      this.visible = visible;
+      this.hidesCommandLabels = hidesCommandLabels;
+      findHiding(WatchMessage.getDescriptor()); // contains every kind of stored object
+      findHiding(ServiceVersions.getDescriptor());
+      findHiding(ScheduledCommands.getDescriptor());
+    }
+
+    @SuppressWarnings("unchecked")
+    <M extends Message> M apply(M message) {
+      List<FieldDescriptor> fields = hiding.get(message.getDescriptorForType());
+      if (fields == null) {
+        throw new IllegalArgumentException(message.getDescriptorForType().getFullName() + " is not part of a stored object");
+      }
+      if (fields.isEmpty()) {
+        return message;
+      }
+      Message.Builder shown = message.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance());
+      for (FieldDescriptor field : fields) {
+        if (isHidden(field)) {
+          shown.clearField(field);
+        } else if (field.isRepeated()) {
+          shown.setField(field, ((List<?>) message.getField(field)).stream()
+              .map(part -> mayHaveCommands(field) ? withoutCommand((Message) part) : apply((Message) part)).toList());
+        } else if (message.hasField(field)) {
+          shown.setField(field, apply((Message) message.getField(field)));
+        }
+      }
+      return (M) shown.build();
+    }
+
+    private boolean mayHaveCommands(FieldDescriptor field) {
+      return hidesCommandLabels && field.isMapField() && field.getName().equals("labels");
+    }
+
+    private static Message withoutCommand(Message label) {
+      List<FieldDescriptor> keyAndValue = label.getDescriptorForType().getFields();
+      return COMMAND_LABEL.matcher((String) label.getField(keyAndValue.getFirst())).matches()
+          ? label.toBuilder().setField(keyAndValue.getLast(), "(hidden)").build() : label;
+    }
+
+    private boolean isHidden(FieldDescriptor field) {
+      return switch (field.getJavaType()) {
+        case STRING, BYTE_STRING -> !visible.test(field);
+        case MESSAGE -> SECRET_MESSAGES.contains(name(field.getMessageType()))
+            || field.isMapField() && isHidden(field.getMessageType().getFields().getFirst());
+        default -> false;
+      };
+    }
+
+    private List<FieldDescriptor> findHiding(Descriptor message) {
+      List<FieldDescriptor> found = hiding.get(message);
+      if (found == null) {
+        found = message.getFields().stream().filter(field -> isHidden(field)
+            || field.getJavaType() == JavaType.MESSAGE && !findHiding(field.getMessageType()).isEmpty()
+            || mayHaveCommands(field)).toList();
+        hiding.put(message, found);
+      }
+      return found;
+    }
   }
 }

@@ -56,8 +56,14 @@ public final class CapacityService extends CapacityGrpc.CapacityImplBase {
   @Override
   public void listNodeCapacities(
       ListNodeCapacitiesRequest request, StreamObserver<ListNodeCapacitiesResponse> observer) {
-    reads.answer(observer, view -> ListNodeCapacitiesResponse.newBuilder()
-        .addAllNodes(capacities(view, nodes(view, request))).build());
+    reads.answer(observer, (view, rights) -> {
+      ListNodeCapacitiesResponse.Builder answer =
+          ListNodeCapacitiesResponse.newBuilder().addAllNodes(capacities(view, nodes(view, request)));
+      if (!rights.seesAll()) {
+        answer.getNodesBuilderList().forEach(NodeCapacity.Builder::clearRefusals); // they are about the tasks of all teams
+      }
+      return answer.build();
+    });
   }
 
   private static Collection<Node> nodes(StoreView view, ListNodeCapacitiesRequest request) {

@@ -2,13 +2,18 @@ package io.swarmd.scheduler.waiting;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.swarmd.api.v1.User;
+import io.swarmd.model.access.Rights;
+import io.swarmd.proto.CallingUser;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreException;
 import io.swarmd.store.StoreView;
+import io.swarmd.store.access.StoredPolicy;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /** Answers calls from this manager's copy of the store, once that has all entries committed before the call. Thread-safe. */
 final class ConsistentReads {
@@ -17,6 +22,7 @@ final class ConsistentReads {
   static final int MAX_CALLS = 4;
 
   private final Store store;
+  private final StoredPolicy policy = new StoredPolicy();
   private final Executor workers;
   private final Semaphore calls = new Semaphore(MAX_CALLS);
 
@@ -25,14 +31,18 @@ final class ConsistentReads {
     this.workers = workers;
   }
 
-  <R> void answer(StreamObserver<R> observer, Function<StoreView, R> read) {
+  /** @param read gets all objects, as all count for placement, and the caller's rights to them */
+  <R> void answer(StreamObserver<R> observer, BiFunction<StoreView, Rights, R> read) {
+    Optional<User> user = CallingUser.current();
     if (!calls.tryAcquire()) {
       refuse(observer, Status.RESOURCE_EXHAUSTED.withDescription(
           "this manager is explaining as much as it can: ask again in a moment"));
       return;
     }
-    CompletableFuture<R> answer =
-        store.readBarrier().thenApplyAsync(reached -> read.apply(store.view()), workers);
+    CompletableFuture<R> answer = store.readBarrier().thenApplyAsync(reached -> {
+      StoreView view = store.view();
+      return read.apply(view, policy.rightsOf(user, view));
+    }, workers);
     answer.whenComplete((response, failure) -> {
       calls.release();
       if (failure != null) {

@@ -12,6 +12,7 @@ import io.swarmd.api.v1.WaitingGrpc;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.access.VisibleObjects;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -34,27 +35,28 @@ public final class WaitingService extends WaitingGrpc.WaitingImplBase {
       ConsistentReads.refuse(observer, Status.INVALID_ARGUMENT.withDescription(
           "task_ids: " + request.getTaskIdsCount() + " are too many: ask about " + MAX_TASKS + " tasks at a time"));
     } else {
-      reads.answer(observer, view -> explain(view, request));
+      reads.answer(observer, (view, rights) -> explain(view, new VisibleObjects(view, rights), request));
     }
   }
 
   @Override
   public void adviseOnService(
       AdviseOnServiceRequest request, StreamObserver<AdviseOnServiceResponse> observer) {
-    reads.answer(observer, view -> AdviseOnServiceResponse.newBuilder().addAllWarnings(
-        view.get(Table.SERVICE, request.getServiceId()).map(service -> ServiceAdvice.of(service, view)).orElse(List.of()))
+    reads.answer(observer, (view, rights) -> AdviseOnServiceResponse.newBuilder().addAllWarnings(
+        view.get(Table.SERVICE, request.getServiceId()).filter(new VisibleObjects(view, rights)::sees)
+            .map(service -> ServiceAdvice.of(service, view)).orElse(List.of()))
         .build());
   }
 
   @Override
   public void previewDrain(PreviewDrainRequest request, StreamObserver<PreviewDrainResponse> observer) {
-    reads.answer(observer, view -> DrainPreview.of(view, request.getNodeId()));
+    reads.answer(observer, (view, rights) -> DrainPreview.of(view, request.getNodeId()));
   }
 
-  private static ExplainTasksResponse explain(StoreView view, ExplainTasksRequest request) {
+  private static ExplainTasksResponse explain(StoreView view, VisibleObjects visible, ExplainTasksRequest request) {
     WaitingReasons reasons = new WaitingReasons(view);
     return ExplainTasksResponse.newBuilder().addAllTasks(request.getTaskIdsList().stream()
-        .map(id -> view.get(Table.TASK, id)).flatMap(Optional::stream)
+        .map(id -> view.get(Table.TASK, id)).flatMap(Optional::stream).filter(visible::sees)
         .map(reasons::of).flatMap(Optional::stream).toList()).build();
   }
 }

@@ -33,4 +33,9 @@ public final class StoredPolicy {
   public Rights rightsOf(Optional<User> user, StoreView view) {
     return user.isEmpty() ? Rights.EVERYTHING : Rights.of(user, in(view));
   }
+
+  /** The state as the user sees it by its own policy. */
+  public StoreView visibleTo(Optional<User> user, StoreView view) {
+    return VisibleObjects.of(view, rightsOf(user, view));
+  }
 }

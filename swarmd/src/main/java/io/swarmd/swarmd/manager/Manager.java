@@ -170,8 +170,9 @@ public final class Manager implements AutoCloseable {
     ServerInterceptor proxy = new LeaderProxy(Port.REMOTE, loops, store, raft.group(), links);
     Stream.of(parts.services(), parts.remoteServices(), connections.services(),
             List.of(remoteHealth, new ReplicaService(store::replicated, store::leading))).flatMap(List::stream)
-        .forEach(service -> builder.addService(ReadableRequests.of(ServerInterceptors.intercept(service, proxy))));
-    raft.services().forEach(builder::addService);
+        .forEach(service -> builder.addService(
+            ReadableRequests.of(ServerInterceptors.intercept(service, parts.access(), proxy))));
+    raft.services().forEach(service -> builder.addService(ServerInterceptors.intercept(service, parts.access())));
     try {
       return builder.build().start();
     } catch (IOException failed) {
@@ -187,8 +188,8 @@ public final class Manager implements AutoCloseable {
         .<BindableService>map(service -> behind(proxy, service)).toList();
   }
 
-  private static BindableService behind(ServerInterceptor proxy, BindableService service) {
-    ServerServiceDefinition intercepted = ServerInterceptors.intercept(service, proxy);
+  private BindableService behind(ServerInterceptor proxy, BindableService service) {
+    ServerServiceDefinition intercepted = ServerInterceptors.intercept(service, parts.access(), proxy);
     return () -> intercepted;
   }
 

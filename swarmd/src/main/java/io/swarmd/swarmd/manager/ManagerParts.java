@@ -1,6 +1,7 @@
 package io.swarmd.swarmd.manager;
 
 import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
 import io.swarmd.allocator.AllocatorSettings;
 import io.swarmd.allocator.key.NetworkKeyRotation;
 import io.swarmd.ca.issuance.CertificateIssuer;
@@ -9,6 +10,7 @@ import io.swarmd.ca.service.RootService;
 import io.swarmd.controlapi.ControlService;
 import io.swarmd.controlapi.FarewellService;
 import io.swarmd.controlapi.ResourceAllocatorService;
+import io.swarmd.controlapi.access.AccessCheck;
 import io.swarmd.controlapi.access.AccessService;
 import io.swarmd.controlapi.login.LoginService;
 import io.swarmd.controlapi.watch.WatchService;
@@ -84,6 +86,7 @@ final class ManagerParts implements AutoCloseable {
   private final AtomicReference<Optional<LogBroker>> logBroker = new AtomicReference<>(Optional.empty());
   private final CfsslAuthorities externals;
   private final WatchService watches;
+  private final AccessCheck access;
   private final NetworkFeed networks;
   private final UsageTracker usage;
   /** For loops that one change wakes together: they share a thread while they have little to do. */
@@ -107,6 +110,7 @@ final class ManagerParts implements AutoCloseable {
     this.externals = new CfsslAuthorities(self.identity());
     this.watches = new WatchService(lasting, store);
     this.together = new SharedLoop(lasting, "loops");
+    this.access = new AccessCheck(together, store, (user, method, why) -> { });
     this.dispatcher = new CurrentDispatcher(() -> store.leading().isPresent());
     store.onLeadership(together.newLoop("leadership-lost"), leading -> {
       if (leading.isEmpty()) {
@@ -139,6 +143,11 @@ final class ManagerParts implements AutoCloseable {
         UsageServices.lists(usage),
         new BackupService(environment, store::view,
             () -> group.members().stream().map(ManagerGroup.Member::address).toList(), barrier, workers));
+  }
+
+  /** Stands before every service, and behind the proxy: the manager that answers a call checks it. */
+  ServerInterceptor access() {
+    return access;
   }
 
   /** What the remote port alone serves, for it is asked by other nodes only. */

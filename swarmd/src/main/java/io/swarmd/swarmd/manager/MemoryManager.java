@@ -83,7 +83,7 @@ public final class MemoryManager implements AutoCloseable {
       leadership = undo.keep(new Leadership(environment, store,
           () -> store.update(transaction -> writeMissing(transaction, founding, environment.random())), leading));
       ServerInterceptor proxy = new LeaderProxy(Port.CONTROL_SOCKET, loops, store, place.group(), place.others());
-      services().forEach(service -> place.server().addService(ServerInterceptors.intercept(service, proxy)));
+      services().forEach(service -> place.server().addService(ServerInterceptors.intercept(service, parts.access(), proxy)));
       server = place.server().build().start();
     } catch (IOException failed) {
       undo.all();

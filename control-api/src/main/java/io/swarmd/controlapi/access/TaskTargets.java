@@ -1,0 +1,74 @@
+package io.swarmd.controlapi.access;
+
+import com.google.protobuf.Message;
+import io.swarmd.api.LogSelector;
+import io.swarmd.api.Service;
+import io.swarmd.api.SubscribeLogsRequest;
+import io.swarmd.api.Task;
+import io.swarmd.api.v1.OpenConnection;
+import io.swarmd.api.v1.ToTask;
+import io.swarmd.api.v1.User;
+import io.swarmd.controlapi.call.ObjectNames;
+import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.model.access.Rights;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.access.VisibleObjects;
+
+/** Which tasks a member may read the logs of, or connect to (teams sheet, 2.5). Pure. */
+final class TaskTargets {
+
+  private final User user;
+  private final Rights rights;
+  private final StoreView view;
+  private final VisibleObjects visible;
+
+  private TaskTargets(User user, Rights rights, StoreView view) {
+    this.user = user;
+    this.rights = rights;
+    this.view = view;
+    this.visible = new VisibleObjects(view, rights);
+  }
+
+  /** Throws unless all that the first message of a stream names is the user's own. */
+  static void check(Message request, User user, Rights rights, StoreView view) {
+    TaskTargets targets = new TaskTargets(user, rights, view);
+    switch (request) {
+      case SubscribeLogsRequest logs -> targets.checkLogs(logs.getSelector());
+      case ToTask first when first.hasOpen() -> targets.checkConnection(first.getOpen());
+      default -> throw Refusal.invalidArgument("the first message must say what to connect to");
+    }
+  }
+
+  private void checkLogs(LogSelector selector) {
+    if (selector.getNodeIdsCount() > 0) {
+      throw Refusal.denied(user, "read the logs of whole nodes: that is for admins");
+    }
+    selector.getServiceIdsList().forEach(id -> own(Table.SERVICE, id, "read the logs of"));
+    selector.getTaskIdsList().forEach(id -> own(Table.TASK, id, "read the logs of"));
+  }
+
+  private void checkConnection(OpenConnection wanted) {
+    switch (wanted.getToCase()) {
+      case COMMAND, PORT, ENGINE, PROBE -> checkInside(own(Table.TASK, wanted.getTaskId(), "connect to"));
+      default -> throw Refusal.denied(user, "connect to anything but a task: that is for admins");
+    }
+  }
+
+  /** An admin may have given a team's task more than the team may have, such as a mount of the machine. */
+  private void checkInside(Task task) {
+    Service.Builder service = Service.newBuilder();
+    service.getSpecBuilder().setTask(task.getSpec()).setAnnotations(task.getServiceAnnotations());
+    TeamFields.refusal(visible.teamOf(task).orElseThrow(), service.build(), view, rights).ifPresent(why -> {
+      throw Refusal.denied(user, "connect to task " + ObjectNames.of(task) + ": " + why);
+    });
+  }
+
+  private <T extends Message> T own(Table<T> table, String id, String verb) {
+    T object = view.get(table, id).filter(visible::sees).orElseThrow(() -> Refusal.notFound(table.name(), id));
+    if (!visible.owns(object)) {
+      throw Refusal.denied(user, verb + " " + table + " " + table.objectName(object) + ": that is for its team");
+    }
+    return object;
+  }
+}

@@ -1,0 +1,288 @@
+package io.swarmd.controlapi.call;
+
+import com.google.protobuf.Message;
+import io.grpc.Status;
+import io.swarmd.api.Cluster;
+import io.swarmd.api.Config;
+import io.swarmd.api.Network;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeRole;
+import io.swarmd.api.Resource;
+import io.swarmd.api.Secret;
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.Volume;
+import io.swarmd.api.v1.Team;
+import io.swarmd.api.v1.User;
+import io.swarmd.model.access.Policy;
+import io.swarmd.model.access.Rights;
+import io.swarmd.model.history.ServiceHistory;
+import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.store.Index;
+import io.swarmd.store.StoreException;
+import io.swarmd.store.Table;
+import io.swarmd.store.Transaction;
+import io.swarmd.store.access.VisibleObjects;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The transaction of a caller who is no admin (teams sheet, 2.3). It hides what the caller may not see, and checks each object
+ * before and after a write, so no call has to. A refusal rolls back everything.
+ */
+final class CheckedTransaction implements Transaction {
+
+  private final Transaction head;
+  private final User user;
+  private final Rights rights;
+  private final VisibleObjects visible;
+  /** Ids of services. A history may be written only together with its service. */
+  private final Set<String> writtenServices = new HashSet<>();
+  private final Set<String> writtenHistories = new HashSet<>();
+
+  private CheckedTransaction(Transaction head, User user, Rights rights) {
+    this.head = head;
+    this.user = user;
+    this.rights = rights;
+    this.visible = new VisibleObjects(head, rights);
+  }
+
+  static <R> R run(Function<Transaction, R> closure, Transaction head, User user, Rights rights) {
+    CheckedTransaction checked = new CheckedTransaction(head, user, rights);
+    R result = closure.apply(checked);
+    if (!checked.writtenServices.containsAll(checked.writtenHistories)) {
+      throw Refusal.denied(user, "change the history of a service");
+    }
+    return result;
+  }
+
+  @Override
+  public <T extends Message> T create(Table<T> table, T object) {
+    if (!isHistory(object) && !object.equals(ServiceHistory.EXTENSION)) {
+      Team team = owner("create", table, object);
+      checkName(team, table, object);
+      checkFields(team, object);
+    }
+    return written(table, head.create(table, object));
+  }
+
+  @Override
+  public <T extends Message> T update(Table<T> table, T object) {
+    T old = stored(table, table.id(object));
+    switch (object) {
+      case Node node -> checkNode((Node) old, node);
+      case Cluster cluster -> checkCluster((Cluster) old, cluster);
+      case Task task when rights.operator() && isOnlyOrphaned((Task) old, task) -> { }
+      case Task _ -> owner("change", table, old);
+      case Resource resource -> checkResource((Resource) old, resource);
+      default -> {
+        owner("change", table, old);
+        Team team = visible.teamOf(object).orElseThrow(() ->
+            Refusal.denied(user, "move " + table + " " + table.objectName(old) + " out of the stacks of " + teams()));
+        if (!isOnlyMarked(old, object)) {
+          checkFields(team, object);
+        }
+      }
+    }
+    return written(table, head.update(table, object));
+  }
+
+  @Override
+  public <T extends Message> void delete(Table<T> table, String id) {
+    T old = stored(table, id);
+    if (old instanceof Node node) {
+      checkRemoval(node);
+    } else if (!isHistory(old)) {
+      owner("remove", table, old);
+      checkUnused(table, old);
+    }
+    head.delete(table, id);
+    written(table, old);
+  }
+
+  private <T extends Message> T stored(Table<T> table, String id) {
+    return head.get(table, id).filter(object -> readable(object).isPresent())
+        .orElseThrow(() -> new StoreException(StoreException.Reason.NOT_FOUND));
+  }
+
+  /** Notes a write, and returns what the caller may get of the object. */
+  private <T extends Message> T written(Table<T> table, T object) {
+    if (object instanceof Service) {
+      writtenServices.add(table.id(object));
+    } else if (isHistory(object)) {
+      writtenHistories.add(table.id(object));
+    }
+    return visible.shown(object).orElse(table.defaultInstance());
+  }
+
+  private static boolean isHistory(Message object) {
+    return object instanceof Resource resource && VisibleObjects.isHistory(resource);
+  }
+
+  private <T extends Message> Team owner(String verb, Table<T> table, T object) {
+    boolean ofStacks = !(object instanceof Resource) && !(object instanceof Task && verb.equals("create"));
+    return visible.teamOf(object).filter(team -> ofStacks).orElseThrow(() ->
+        Refusal.denied(user, verb + " " + table + " " + table.objectName(object) + ": "
+            + (ofStacks && !rights.teams().isEmpty() ? "it is in no stack of " + teams() : "that is for admins")));
+  }
+
+  private String teams() {
+    return rights.teams().stream().map(team -> "team " + team.getName() + " (" + String.join(", ", team.getStacksList()) + ")")
+        .collect(Collectors.joining(" or "));
+  }
+
+  /** A label gives a team a name without its prefix, but not one that others have, wait for, or are allowed to use. */
+  private <T extends Message> void checkName(Team team, Table<T> table, T object) {
+    String name = table.objectName(object);
+    Policy policy = rights.policy().orElseThrow();
+    if (policy.ownerOfName(name).isPresent() && head.byName(table, name).stream().allMatch(visible::sees)) {
+      return;
+    }
+    boolean ofOthers = !head.byName(table, name).stream().allMatch(visible::owns)
+        || !isNewData(object) && policy.message().getTeamsList().stream().anyMatch(any -> visible.allows(any, object))
+        || object instanceof Service && !head.find(Index.SERVICE_BY_START_ORDER, Index.nameKey(name)).stream().allMatch(visible::owns);
+    if (ofOthers) {
+      throw Refusal.of(Status.PERMISSION_DENIED, "team " + team.getName() + " may not use the name " + name + " for a " + table
+          + ": choose another that begins with " + team.getStacks(0) + "_");
+    }
+  }
+
+  /** Whether the object takes the place of one of the caller's. */
+  private boolean isNewData(Message object) {
+    String key = Index.nameKey(visible.annotations(object).getName());
+    return object instanceof Secret && head.find(Index.FORMER_SECRET, key).stream().anyMatch(visible::owns)
+        || object instanceof Config && head.find(Index.FORMER_CONFIG, key).stream().anyMatch(visible::owns);
+  }
+
+  private void checkFields(Team team, Message object) {
+    TeamFields.refusal(team, object, head, rights).ifPresent(why -> {
+      throw Refusal.of(Status.PERMISSION_DENIED, why);
+    });
+  }
+
+  /** Whether the spec stays, and the object is only marked as replaced or to be deleted. */
+  private static boolean isOnlyMarked(Message old, Message changed) {
+    return switch (changed) {
+      case Secret secret -> secret.getSpec().equals(((Secret) old).getSpec());
+      case Config config -> config.getSpec().equals(((Config) old).getSpec());
+      case Volume volume -> volume.getSpec().equals(((Volume) old).getSpec());
+      default -> false;
+    };
+  }
+
+  /** The calls refuse to remove what visible objects use. This does it for hidden ones, without their names. */
+  private <T extends Message> void checkUnused(Table<T> table, T object) {
+    String id = table.id(object);
+    Stream<? extends Message> users = switch (object) {
+      case Secret _ -> Stream.concat(head.find(Index.SERVICE_BY_SECRET, id).stream(), head.find(Index.VOLUME_BY_SECRET, id).stream());
+      case Config _ -> head.find(Index.SERVICE_BY_CONFIG, id).stream();
+      case Network _ -> Stream.concat(head.find(Index.SERVICE_BY_NETWORK, id).stream(),
+          head.find(Index.TASK_BY_NETWORK, id).stream().filter(task -> TaskStates.wanted(task) && !TaskStates.terminal(task)));
+      default -> Stream.empty();
+    };
+    if (!users.allMatch(visible::sees)) {
+      throw Refusal.failedPrecondition(table + " " + table.objectName(object) + " is in use outside the stacks of " + teams());
+    }
+  }
+
+  /** Members may let a sticky slot of their own forget its node. */
+  private void checkResource(Resource old, Resource changed) {
+    boolean forgets = visible.owns(old) && SlotHome.of(old).map(home -> home.forgotten().resource(Optional.of(old)))
+        .filter(forgotten -> forgotten.equals(Table.RESOURCE.withMeta(changed, old.getMeta()))).isPresent();
+    if (!forgets && !isHistory(old)) {
+      throw Refusal.denied(user, "change resource " + old.getAnnotations().getName() + ": that is for admins");
+    }
+  }
+
+  private void checkNode(Node old, Node changed) {
+    String name = ObjectNames.of(old);
+    if (!rights.operator()) {
+      throw Refusal.denied(user, "change node " + name + ": that is for operators");
+    }
+    if (changed.getSpec().getDesiredRole() != old.getSpec().getDesiredRole()) {
+      throw Refusal.denied(user, "change the role of node " + name + ": that is for admins");
+    }
+    if (!withoutOperatorsFields(changed).equals(withoutOperatorsFields(old))) {
+      throw Refusal.denied(user, "change more than the availability and labels of node " + name);
+    }
+  }
+
+  private static Node withoutOperatorsFields(Node node) {
+    Node.Builder rest = node.toBuilder().clearMeta();
+    rest.getSpecBuilder().clearAvailability().getAnnotationsBuilder().clearLabels();
+    return rest.build();
+  }
+
+  private void checkRemoval(Node node) {
+    if (!rights.operator() || node.getRole() == NodeRole.MANAGER || node.getSpec().getDesiredRole() == NodeRole.MANAGER) {
+      throw Refusal.denied(user, "remove node " + ObjectNames.of(node) + ": operators remove workers, and admins managers");
+    }
+  }
+
+  /** The removal of a node bars its certificate. */
+  private void checkCluster(Cluster old, Cluster changed) {
+    if (!rights.operator() || !old.toBuilder().clearBlacklistedCertificates().build()
+        .equals(changed.toBuilder().clearBlacklistedCertificates().build())) {
+      throw Refusal.denied(user, "change the cluster: that is for admins");
+    }
+  }
+
+  /** What the removal of a node does to its tasks. */
+  private static boolean isOnlyOrphaned(Task old, Task changed) {
+    return old.toBuilder().clearStatus().clearAnnotations().build()
+        .equals(changed.toBuilder().clearStatus().clearAnnotations().build());
+  }
+
+  /** What the caller may write comes whole, so that no blanks are written back. */
+  private <T extends Message> Optional<T> readable(T object) {
+    boolean whole = visible.owns(object)
+        || rights.operator() && (object instanceof Node || object instanceof Cluster || object instanceof Task)
+        || isHistory(object) && writtenServices.contains(((Resource) object).getId());
+    return whole ? Optional.of(object) : visible.shown(object);
+  }
+
+  private <T extends Message> Collection<T> allReadable(Collection<T> objects) {
+    return objects.stream().map(this::readable).flatMap(Optional::stream).toList();
+  }
+
+  @Override
+  public long version() {
+    return head.version();
+  }
+
+  @Override
+  public <T extends Message> Optional<T> get(Table<T> table, String id) {
+    return head.get(table, id).flatMap(this::readable);
+  }
+
+  @Override
+  public <T extends Message> Collection<T> all(Table<T> table) {
+    return allReadable(head.all(table));
+  }
+
+  @Override
+  public <T extends Message> Collection<T> find(Index<T> index, String key) {
+    return allReadable(head.find(index, key));
+  }
+
+  @Override
+  public <T extends Message> Collection<T> byName(Table<T> table, String name) {
+    return allReadable(head.byName(table, name));
+  }
+
+  @Override
+  public <T extends Message> Collection<T> byNamePrefix(Table<T> table, String prefix) {
+    return allReadable(head.byNamePrefix(table, prefix));
+  }
+
+  @Override
+  public <T extends Message> Collection<T> byIdPrefix(Table<T> table, String prefix) {
+    return allReadable(head.byIdPrefix(table, prefix));
+  }
+}

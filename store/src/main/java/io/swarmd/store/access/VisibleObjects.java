@@ -1,0 +1,194 @@
+package io.swarmd.store.access;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import io.swarmd.api.Annotations;
+import io.swarmd.api.Cluster;
+import io.swarmd.api.Config;
+import io.swarmd.api.Extension;
+import io.swarmd.api.Network;
+import io.swarmd.api.Node;
+import io.swarmd.api.Resource;
+import io.swarmd.api.Secret;
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.Volume;
+import io.swarmd.api.v1.ScheduledCommands;
+import io.swarmd.api.v1.ServiceVersions;
+import io.swarmd.api.v1.Team;
+import io.swarmd.model.access.Rights;
+import io.swarmd.model.certificate.CertificateFields;
+import io.swarmd.model.history.ServiceHistory;
+import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.schedule.ExecRuns;
+import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.visibility.VisibleFields;
+import io.swarmd.store.Index;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A state as one caller sees it (teams sheet, 2.2): hidden objects are not there, and those of others come without their
+ * contents. Immutable if the state is.
+ */
+public final class VisibleObjects implements StoreView {
+
+  private final StoreView state;
+  private final Rights rights;
+
+  public VisibleObjects(StoreView state, Rights rights) {
+    this.state = state;
+    this.rights = rights;
+  }
+
+  /** Admins get the state itself. */
+  public static StoreView of(StoreView state, Rights rights) {
+    return rights.admin() ? state : new VisibleObjects(state, rights);
+  }
+
+  /** What a view leaves out, for rules that compare with all objects. Their answers must not name these. */
+  public static <T extends Message> List<T> hidden(StoreView view, Table<T> table) {
+    return view instanceof VisibleObjects visible
+        ? visible.state.all(table).stream().filter(object -> !visible.sees(object)).toList() : List.of();
+  }
+
+  /** The name and labels that say whose an object is. Tasks and resources follow their service. */
+  public Annotations annotations(Message object) {
+    return switch (object) {
+      case Service service -> service.getSpec().getAnnotations();
+      case Network network -> network.getSpec().getAnnotations();
+      case Secret secret -> secret.getSpec().getAnnotations();
+      case Config config -> config.getSpec().getAnnotations();
+      case Volume volume -> volume.getSpec().getAnnotations();
+      case Task task -> ofService(task.getServiceId()).orElse(task.getServiceAnnotations());
+      case Resource resource -> serviceId(resource).flatMap(this::ofService).orElse(Annotations.getDefaultInstance());
+      default -> Annotations.getDefaultInstance();
+    };
+  }
+
+  private Optional<Annotations> ofService(String id) {
+    return state.get(Table.SERVICE, id).map(this::annotations);
+  }
+
+  /** The service that managers keep the resource for. Callers cannot choose ids, so none of their resources passes for one. */
+  private static Optional<String> serviceId(Resource resource) {
+    return isHistory(resource) ? Optional.of(resource.getId())
+        : ExecRuns.serviceId(resource).or(() -> SlotHome.of(resource).map(SlotHome::serviceId));
+  }
+
+  public static boolean isHistory(Resource resource) {
+    return resource.getKind().equals(ServiceHistory.EXTENSION.getId());
+  }
+
+  /** The caller's team that owns the object. */
+  public Optional<Team> teamOf(Message object) {
+    return rights.teamOf(annotations(object));
+  }
+
+  public boolean owns(Message object) {
+    return rights.admin() || teamOf(object).isPresent();
+  }
+
+  public boolean sees(Message object) {
+    return owns(object) || rights.isKnown() && switch (object) {
+      case Node _, Cluster _ -> true;
+      case Service _, Task _ -> rights.seesAll();
+      case Network network -> rights.seesAll() || NetworkTraits.ingress(network) || isAllowed(network);
+      case Secret _, Config _, Volume _ -> rights.seesAll() || isAllowed(object);
+      case Resource resource -> rights.seesAll() && serviceId(resource).flatMap(this::ofService).isPresent();
+      case Extension extension -> List.of(ServiceHistory.EXTENSION.getId(), ExecRuns.EXTENSION.getId(), SlotHome.KIND)
+          .contains(extension.getId());
+      default -> false;
+    };
+  }
+
+  private boolean isAllowed(Message object) {
+    return rights.teams().stream().anyMatch(team -> allows(team, object));
+  }
+
+  /** Whether the team's {@code allow} names the object. Like names in the store, these are compared without case. */
+  public boolean allows(Team team, Message object) {
+    List<String> names = switch (object) {
+      case Network _ -> team.getAllow().getNetworksList();
+      case Secret _ -> team.getAllow().getSecretsList();
+      case Config _ -> team.getAllow().getConfigsList();
+      case Volume _ -> team.getAllow().getVolumesList();
+      default -> List.of();
+    };
+    return names.stream().anyMatch(annotations(object).getName()::equalsIgnoreCase);
+  }
+
+  /** What the caller gets of an object; empty if it is hidden. */
+  @SuppressWarnings("unchecked")
+  public <T extends Message> Optional<T> shown(T object) {
+    if (owns(object)) {
+      return Optional.of(object instanceof Secret && !rights.admin() ? VisibleFields.of(object) : object);
+    }
+    return !sees(object) ? Optional.empty() : Optional.of((T) switch (object) {
+      case Config config when isAllowed(config) -> config; // the team's tasks could print it
+      case Cluster cluster -> VisibleFields.forViewers(CertificateFields.withoutKeys(cluster));
+      case Node node -> VisibleFields.forViewers(withoutHiddenNetworks(CertificateFields.withoutKeys(node)));
+      case Resource resource -> forViewers(resource);
+      default -> VisibleFields.forViewers(object);
+    });
+  }
+
+  private Node withoutHiddenNetworks(Node node) {
+    return rights.seesAll() ? node : node.toBuilder().clearAttachment().clearReleasedAddresses().clearAttachments()
+        .addAllAttachments(node.getAttachmentsList().stream().filter(attached -> sees(attached.getNetwork())).toList()).build();
+  }
+
+  private static Resource forViewers(Resource resource) {
+    Resource bare = VisibleFields.forViewers(resource);
+    Any payload = resource.getPayload();
+    try {
+      Class<? extends Message> type = isHistory(resource) ? ServiceVersions.class : ScheduledCommands.class;
+      return payload.is(type) ? bare.toBuilder().setPayload(Any.pack(VisibleFields.forViewers(payload.unpack(type)))).build() : bare;
+    } catch (InvalidProtocolBufferException changedByAdmins) {
+      return bare;
+    }
+  }
+
+  private <T extends Message> Collection<T> allShown(Collection<T> objects) {
+    return objects.stream().map(this::shown).flatMap(Optional::stream).toList();
+  }
+
+  @Override
+  public long version() {
+    return state.version();
+  }
+
+  @Override
+  public <T extends Message> Optional<T> get(Table<T> table, String id) {
+    return state.get(table, id).flatMap(this::shown);
+  }
+
+  @Override
+  public <T extends Message> Collection<T> all(Table<T> table) {
+    return allShown(state.all(table));
+  }
+
+  @Override
+  public <T extends Message> Collection<T> find(Index<T> index, String key) {
+    return allShown(state.find(index, key));
+  }
+
+  @Override
+  public <T extends Message> Collection<T> byName(Table<T> table, String name) {
+    return allShown(state.byName(table, name));
+  }
+
+  @Override
+  public <T extends Message> Collection<T> byNamePrefix(Table<T> table, String prefix) {
+    return allShown(state.byNamePrefix(table, prefix));
+  }
+
+  @Override
+  public <T extends Message> Collection<T> byIdPrefix(Table<T> table, String prefix) {
+    return allShown(state.byIdPrefix(table, prefix));
+  }
+}
