@@ -3,8 +3,14 @@ package io.swarmd.controlapi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.ListenableFuture;
+import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -15,11 +21,17 @@ import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.Network;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.User;
+import io.swarmd.controlapi.access.AccessCheck;
+import io.swarmd.controlapi.watch.WatchService;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.proto.CallingUser;
 import io.swarmd.store.fixture.GivenGroup;
 import io.swarmd.store.simulated.StoreFixture;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 
@@ -30,14 +42,27 @@ final class ControlFixture implements AutoCloseable {
   final StoreFixture store = StoreFixture.leading(environment);
   final GivenGroup managers = new GivenGroup();
   final ScriptedAuthorities externals = new ScriptedAuthorities();
+  final HeldStreams streams = new HeldStreams();
+  final List<String> refusals = new ArrayList<>();
+  final ManagedChannel channel;
   private final Server server;
-  private final ManagedChannel channel;
+  /** For whom the next calls are made; null for the node itself. */
+  User user;
 
   ControlFixture() {
     String name = InProcessServerBuilder.generateName();
     try {
       server = InProcessServerBuilder.forName(name).directExecutor()
           .addService(new ControlService(environment, store.store(), managers, Runnable::run, externals))
+          .addService(new WatchService(environment, store.store()))
+          .addService(streams.logs()).addService(streams.connections())
+          .intercept(new AccessCheck(environment, store.store(), (who, method, why) -> refusals.add(why)))
+          .intercept(new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+              return Contexts.interceptCall(Context.current().withValue(CallingUser.KEY, user), call, headers, next);
+            }
+          })
           .build().start();
     } catch (IOException impossible) {
       throw new IllegalStateException(impossible);

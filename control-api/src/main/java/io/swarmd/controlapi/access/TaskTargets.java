@@ -2,17 +2,20 @@ package io.swarmd.controlapi.access;
 
 import com.google.protobuf.Message;
 import io.swarmd.api.LogSelector;
-import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.SubscribeLogsRequest;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.OpenConnection;
+import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.ToTask;
 import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.call.ObjectNames;
 import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.model.access.MemberRules;
 import io.swarmd.model.access.Rights;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.access.StoredObjects;
 import io.swarmd.store.access.VisibleObjects;
 
 /** Which tasks a member may read the logs of, or connect to (teams sheet, 2.5). Pure. */
@@ -57,9 +60,9 @@ final class TaskTargets {
 
   /** An admin may have given a team's task more than the team may have, such as a mount of the machine. */
   private void checkInside(Task task) {
-    Service.Builder service = Service.newBuilder();
-    service.getSpecBuilder().setTask(task.getSpec()).setAnnotations(task.getServiceAnnotations());
-    TeamFields.refusal(visible.teamOf(task).orElseThrow(), service.build(), view, rights).ifPresent(why -> {
+    ServiceSpec spec = ServiceSpec.newBuilder().setTask(task.getSpec()).setAnnotations(task.getServiceAnnotations()).build();
+    Team team = visible.teamOf(task).orElseThrow();
+    MemberRules.refusal(rights.policy().orElseThrow(), team, spec, new StoredObjects(view)).ifPresent(why -> {
       throw Refusal.denied(user, "connect to task " + ObjectNames.of(task) + ": " + why);
     });
   }

@@ -14,6 +14,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.Volume;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
+import io.swarmd.model.access.MemberRules;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.history.ServiceHistory;
@@ -23,6 +24,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreException;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.access.StoredObjects;
 import io.swarmd.store.access.VisibleObjects;
 import java.util.Collection;
 import java.util.HashSet;
@@ -161,7 +163,8 @@ final class CheckedTransaction implements Transaction {
   }
 
   private void checkFields(Team team, Message object) {
-    TeamFields.refusal(team, object, head, rights).ifPresent(why -> {
+    Message spec = (Message) object.getField(object.getDescriptorForType().findFieldByName("spec"));
+    MemberRules.refusal(rights.policy().orElseThrow(), team, spec, new StoredObjects(head)).ifPresent(why -> {
       throw Refusal.of(Status.PERMISSION_DENIED, why);
     });
   }

@@ -1,0 +1,512 @@
+package io.swarmd.controlapi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.grpc.stub.StreamObserver;
+import io.swarmd.api.Annotations;
+import io.swarmd.api.Cluster;
+import io.swarmd.api.ConfigSpec;
+import io.swarmd.api.CreateConfigRequest;
+import io.swarmd.api.CreateSecretRequest;
+import io.swarmd.api.EncryptionKey;
+import io.swarmd.api.GetServiceRequest;
+import io.swarmd.api.ListClustersRequest;
+import io.swarmd.api.ListConfigsRequest;
+import io.swarmd.api.ListNetworksRequest;
+import io.swarmd.api.ListNodesRequest;
+import io.swarmd.api.ListResourcesRequest;
+import io.swarmd.api.ListSecretsRequest;
+import io.swarmd.api.ListServicesRequest;
+import io.swarmd.api.ListTasksRequest;
+import io.swarmd.api.LogSelector;
+import io.swarmd.api.LogsGrpc;
+import io.swarmd.api.Mount;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeDescription;
+import io.swarmd.api.NodeRole;
+import io.swarmd.api.NodeSpec;
+import io.swarmd.api.RemoveNodeRequest;
+import io.swarmd.api.RemoveResourceRequest;
+import io.swarmd.api.RemoveSecretRequest;
+import io.swarmd.api.RemoveServiceRequest;
+import io.swarmd.api.RemoveTaskRequest;
+import io.swarmd.api.Resource;
+import io.swarmd.api.Secret;
+import io.swarmd.api.SecretSpec;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.SubscribeLogsMessage;
+import io.swarmd.api.SubscribeLogsRequest;
+import io.swarmd.api.Task;
+import io.swarmd.api.UpdateNodeRequest;
+import io.swarmd.api.UpdateResourceRequest;
+import io.swarmd.api.UpdateSecretRequest;
+import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.WatchGrpc;
+import io.swarmd.api.WatchMessage;
+import io.swarmd.api.WatchRequest;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.CommandEnd;
+import io.swarmd.api.v1.DriverCall;
+import io.swarmd.api.v1.EngineAccess;
+import io.swarmd.api.v1.EngineCall;
+import io.swarmd.api.v1.EngineHeader;
+import io.swarmd.api.v1.FromTask;
+import io.swarmd.api.v1.OpenConnection;
+import io.swarmd.api.v1.PortRange;
+import io.swarmd.api.v1.ScheduledCommand;
+import io.swarmd.api.v1.TaskConnectionsGrpc;
+import io.swarmd.api.v1.Team;
+import io.swarmd.api.v1.ToTask;
+import io.swarmd.api.v1.User;
+import io.swarmd.controlapi.HeldStreams.Answers;
+import io.swarmd.model.access.Policy;
+import io.swarmd.model.schedule.ExecRuns;
+import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.proto.CallingUser;
+import io.swarmd.store.Table;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The calls of members, viewers and operators (teams sheet, section 2). */
+class TeamCallsTest {
+
+  private static final String STACK = "com.docker.stack.namespace";
+  private static final String PRIVATE = "hunter2";
+
+  private final ControlFixture control = new ControlFixture();
+  private final AccessPolicy.Builder policy = AccessPolicy.newBuilder().addAdmins("erin").addOperators("dave").addViewers("vera")
+      .addViewers("val").addTeams(team("shop").addMembers("alice").addMembers("val")).addTeams(team("pay").addMembers("bob"));
+  private Service shop;
+  private Service pay;
+
+  private static Team.Builder team(String name) {
+    return Team.newBuilder().setName(name).addStacks(name).addPorts(PortRange.newBuilder().setFirst(8000).setLast(8099));
+  }
+
+  @BeforeEach
+  void twoTeamsRunAService() {
+    control.ingress();
+    control.store.commit(Policy.EXTENSION);
+    apply();
+    shop = as("alice").create(spec("shop_web", "shop"));
+    pay = as("bob").create(spec("pay_web", "pay"));
+    control.store.commit(task("s1", shop), task("p1", pay));
+  }
+
+  @AfterEach
+  void close() {
+    control.close();
+  }
+
+  private void apply() {
+    control.store.commit(new Policy(policy.build()).toResource(control.store.store().view().get(Table.RESOURCE, Policy.ID)));
+    settle();
+  }
+
+  private void settle() {
+    control.environment.runFor(Duration.ofMillis(1));
+  }
+
+  private ControlFixture as(String name) {
+    control.user = User.newBuilder().setName(name).setWay(User.Way.CERTIFICATE).build();
+    return control;
+  }
+
+  private static ServiceSpec.Builder spec(String name, String stack) {
+    ServiceSpec.Builder spec = ControlFixture.spec(name);
+    spec.getAnnotationsBuilder().putLabels(STACK, stack).putLabels("ofelia.job-exec.a.command", PRIVATE);
+    spec.getTaskBuilder().getContainerBuilder().addEnv("PW=" + PRIVATE).addArgs(PRIVATE).getPullOptionsBuilder()
+        .setRegistryAuth(PRIVATE);
+    return spec;
+  }
+
+  private static Task task(String id, Service service) {
+    return Task.newBuilder().setId(id).setServiceId(service.getId()).setSlot(1).setSpec(service.getSpec().getTask())
+        .setServiceAnnotations(service.getSpec().getAnnotations()).setNodeId("w1").build();
+  }
+
+  private UpdateServiceRequest.Builder change(Service service, Consumer<ServiceSpec.Builder> edit) {
+    Service now = control.store.get(Table.SERVICE, service.getId());
+    UpdateServiceRequest.Builder request = UpdateServiceRequest.newBuilder().setServiceId(now.getId())
+        .setServiceVersion(now.getMeta().getVersion()).setSpec(now.getSpec());
+    edit.accept(request.getSpecBuilder());
+    return request;
+  }
+
+  private Service update(String user, UpdateServiceRequest.Builder request) {
+    return as(user).call(stub -> stub.updateService(request.build())).getService();
+  }
+
+  private static Consumer<ServiceSpec.Builder> image(String image) {
+    return spec -> spec.getTaskBuilder().getContainerBuilder().setImage(image);
+  }
+
+  private static void mountRoot(ServiceSpec.Builder spec) {
+    spec.getTaskBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.MountType.BIND).setSource("/").setTarget("/m");
+  }
+
+  private Secret secret(String user, String name, Map<String, String> labels) {
+    return as(user).call(stub -> stub.createSecret(CreateSecretRequest.newBuilder().setSpec(SecretSpec.newBuilder()
+        .setAnnotations(Annotations.newBuilder().setName(name).putAllLabels(labels)).setData(ByteString.copyFromUtf8(PRIVATE)))
+        .build())).getSecret();
+  }
+
+  private List<String> services(String user) {
+    return as(user).call(stub -> stub.listServices(ListServicesRequest.getDefaultInstance())).getServicesList().stream()
+        .map(Table.SERVICE::objectName).toList();
+  }
+
+  private void remove(String user, Service service) {
+    as(user).call(stub -> stub.removeService(RemoveServiceRequest.newBuilder().setServiceId(service.getId()).build()));
+  }
+
+  private List<Resource> resources(String user) {
+    return as(user).call(stub -> stub.listResources(ListResourcesRequest.getDefaultInstance())).getResourcesList();
+  }
+
+  private static void refused(String text, ThrowingCallable call) {
+    assertThatThrownBy(call).hasMessageStartingWith("PERMISSION_DENIED: ").hasMessageContaining(text);
+  }
+
+  @Test
+  @Tag("teams-1")
+  void withoutAPolicyEverybodyMayDoEverything() {
+    control.store.store().update(tx -> {
+      tx.delete(Table.RESOURCE, Policy.ID);
+      return null;
+    });
+    settle();
+    assertThat(update("nobody", change(pay, TeamCallsTest::mountRoot)).toString()).contains(PRIVATE);
+    control.user = CallingUser.UNKNOWN;
+    control.create(ControlFixture.spec("x"));
+    assertThat(services("alice")).containsExactlyInAnyOrder("shop_web", "pay_web", "x");
+  }
+
+  @Test
+  @Tag("teams-4")
+  void membersListWhatIsTheirsOrAllowed() {
+    secret("bob", "pay_pw", Map.of());
+    secret("erin", "tls", Map.of());
+    policy.getTeamsBuilder(0).getAllowBuilder().addSecrets("tls");
+    apply();
+    Node.Builder node = Node.newBuilder().setId("w1");
+    node.addAttachmentsBuilder().getNetworkBuilder().getSpecBuilder().getAnnotationsBuilder().setName("pay_net");
+    control.store.commit(node.build());
+
+    assertThat(services("vera")).containsExactlyInAnyOrder("shop_web", "pay_web");
+    assertThat(services("alice")).containsExactly("shop_web");
+    assertThat(control.call(stub -> stub.listTasks(ListTasksRequest.getDefaultInstance())).getTasksList())
+        .extracting(Task::getId).containsExactly("s1");
+    assertThat(control.call(stub -> stub.listSecrets(ListSecretsRequest.getDefaultInstance())).getSecretsList())
+        .extracting(Table.SECRET::objectName).containsExactly("tls");
+    assertThat(control.call(stub -> stub.listNetworks(ListNetworksRequest.getDefaultInstance())).getNetworksList())
+        .extracting(Table.NETWORK::objectName).containsExactly("ingress");
+    assertThat(control.call(stub -> stub.listNodes(ListNodesRequest.getDefaultInstance())).toString()).contains("w1")
+        .doesNotContain("pay_net");
+    refused("user mallory may not call ListServices", () -> services("mallory"));
+  }
+
+  @Test
+  @Tag("teams-5")
+  void servicesOfOthersAreNotFoundOrRefused() {
+    assertThatThrownBy(() -> remove("alice", pay)).hasMessage("NOT_FOUND: service " + pay.getId() + " not found");
+    refused("user val may not remove service pay_web: it is in no stack of team shop (shop)", () -> remove("val", pay));
+    refused("user val may not change service pay_web", () -> update("val", change(pay, image("other"))));
+    refused("user vera may not call RemoveService: that is for members of teams", () -> remove("vera", pay));
+    refused("may not remove task", () -> as("val").call(stub -> stub.removeTask(RemoveTaskRequest.newBuilder().setTaskId("p1").build())));
+    assertThat(control.refusals).hasSize(4);
+
+    update("alice", change(shop, image("other")));
+    remove("alice", shop);
+    assertThat(resources("erin")).extracting(Resource::getId).containsExactly(Policy.ID);
+  }
+
+  @Test
+  @Tag("teams-6")
+  @Tag("teams-7")
+  @Tag("teams-9")
+  void namesAreRefusedWhetherTheyAreTakenOrNot() {
+    refused("user alice may not create service pay_web: it is in", () -> as("alice").create(spec("pay_web", "pay")));
+    refused("user alice may not create service pay_new: it is in", () -> as("alice").create(spec("pay_new", "shop")));
+    as("alice").create(spec("Shop_db", "Shop"));
+    secret("alice", "shop_x", Map.of());
+    refused("may not create secret x", () -> secret("alice", "x", Map.of()));
+    assertThatThrownBy(() -> secret("alice", "shop_x", Map.of())).hasMessageStartingWith("ALREADY_EXISTS");
+    secret("erin", "root-pw", Map.of());
+    refused("team shop may not", () -> secret("alice", "root-pw", Map.of(STACK, "shop")));
+  }
+
+  @Test
+  @Tag("teams-8")
+  void aServiceStaysWithItsTeam() {
+    refused("may not move service shop_web out of the stacks of team shop",
+        () -> update("alice", change(shop, spec -> spec.getAnnotationsBuilder().putLabels(STACK, "pay"))));
+    Service other = as("erin").create(spec("db", "pay"));
+    refused("may not change service db",
+        () -> update("val", change(other, spec -> spec.getAnnotationsBuilder().putLabels(STACK, "shop"))));
+  }
+
+  @Test
+  @Tag("teams-14")
+  void theWholeSpecIsCheckedAlsoInARollback() {
+    String why = "team shop may not mount /";
+    refused(why, () -> update("alice", change(shop, TeamCallsTest::mountRoot)));
+    update("erin", change(shop, TeamCallsTest::mountRoot));
+    refused(why, () -> update("alice", change(shop, image("other"))));
+    update("alice", change(shop, spec -> spec.getTaskBuilder().getContainerBuilder().clearMounts()));
+    refused(why, () -> update("alice", change(shop, spec -> {}).setRollback(UpdateServiceRequest.Rollback.PREVIOUS)));
+    refused(why, () -> update("alice", change(shop, spec -> {}).setRollbackTo(2)));
+    update("alice", change(shop, spec -> {}).setRollbackTo(1));
+  }
+
+  @Test
+  void hiddenServicesStillHoldTheirPortsAndSecrets() {
+    Consumer<ServiceSpec.Builder> port = spec -> spec.getEndpointBuilder().addPortsBuilder().setTargetPort(80).setPublishedPort(8001);
+    update("bob", change(pay, port));
+    assertThatThrownBy(() -> update("alice", change(shop, port)))
+        .hasMessage("INVALID_ARGUMENT: port '8001' is already in use by another service");
+
+    Secret lent = secret("alice", "shop_pw", Map.of());
+    update("erin", change(pay, spec -> spec.getTaskBuilder().getContainerBuilder().addSecretsBuilder().setSecretId(lent.getId())
+        .setSecretName("shop_pw").getFileBuilder().setName("pw")));
+    assertThatThrownBy(() -> as("alice").call(stub ->
+        stub.removeSecret(RemoveSecretRequest.newBuilder().setSecretId(lent.getId()).build())))
+        .hasMessage("FAILED_PRECONDITION: secret shop_pw is in use outside the stacks of team shop (shop)");
+  }
+
+  @Test
+  void membersGiveTheirSecretsNewData() {
+    Secret old = secret("alice", "shop_pw", Map.of());
+    Secret next = control.call(stub -> stub.updateSecret(UpdateSecretRequest.newBuilder().setSecretId(old.getId())
+        .setSecretVersion(old.getMeta().getVersion()).setSpec(old.getSpec().toBuilder().setData(ByteString.copyFromUtf8("new")))
+        .build())).getSecret();
+    assertThat(control.store.get(Table.SECRET, next.getId()).getSpec().getData().toStringUtf8()).isEqualTo("new");
+    assertThat(control.store.get(Table.SECRET, old.getId()).getSpec().getData().toStringUtf8()).isEqualTo(PRIVATE);
+  }
+
+  @Test
+  @Tag("teams-19")
+  void joinTokensAreForAdmins() {
+    Cluster.Builder cluster = Cluster.newBuilder();
+    cluster.getRootCaBuilder().getJoinTokensBuilder().setWorker(PRIVATE).setManager(PRIVATE);
+    control.cluster(cluster);
+    Function<String, String> shown = user -> as(user).call(stub -> stub.listClusters(ListClustersRequest.getDefaultInstance())).toString();
+    assertThat(Stream.of("alice", "vera", "dave").map(shown)).allMatch(text -> text.contains("cluster-id") && !text.contains(PRIVATE));
+    assertThat(shown.apply("erin")).contains(PRIVATE);
+  }
+
+  @Test
+  @Tag("teams-21")
+  void viewersGetNoContentsAndMembersKeepThem() {
+    Service read = as("val").call(stub -> stub.getService(GetServiceRequest.newBuilder().setServiceId(shop.getId()).build())).getService();
+    assertThat(read).isEqualTo(shop);
+    update("val", change(shop, image("other")));
+    control.store.commit(ExecRuns.EXTENSION);
+    control.store.commit(ExecRuns.with(List.of(ScheduledCommand.newBuilder().setName("backup")
+        .setEnd(CommandEnd.newBuilder().setExitCode(1).setOutput(PRIVATE)).build()), shop.getId(), Optional.empty()));
+    as("alice").call(stub -> stub.createConfig(CreateConfigRequest.newBuilder().setSpec(ConfigSpec.newBuilder()
+        .setAnnotations(Annotations.newBuilder().setName("shop_conf")).setData(ByteString.copyFromUtf8(PRIVATE))).build()));
+
+    Function<String, List<String>> everything = user -> Stream.of(resources(user),
+        control.call(stub -> stub.listServices(ListServicesRequest.getDefaultInstance())),
+        control.call(stub -> stub.listTasks(ListTasksRequest.getDefaultInstance())),
+        control.call(stub -> stub.listConfigs(ListConfigsRequest.getDefaultInstance()))).map(String::valueOf).toList();
+    assertThat(everything.apply("alice")).allMatch(text -> text.contains(PRIVATE));
+    assertThat(everything.apply("vera")).noneMatch(text -> text.contains(PRIVATE));
+    assertThat(everything.apply("vera").getFirst()).contains("busybox", "backup").doesNotContain(Policy.ID);
+    assertThat(resources("bob")).isEmpty();
+  }
+
+  @Test
+  void membersChangeNoResourceButForgetTheirSlots() {
+    update("alice", change(shop, image("other")));
+    SlotHome home = new SlotHome(shop.getId(), 1, "w1", "w1");
+    control.store.commit(SlotHome.EXTENSION);
+    control.store.commit(home.resource(Optional.empty()));
+    BiFunction<String, Resource, Message> write = (user, next) -> as(user).call(stub -> stub.updateResource(
+        UpdateResourceRequest.newBuilder().setResourceId(next.getId()).setAnnotations(next.getAnnotations())
+            .setResourceVersion(control.store.get(Table.RESOURCE, next.getId()).getMeta().getVersion()).build()));
+
+    refused("history of a service", () -> write.apply("alice", control.store.get(Table.RESOURCE, shop.getId())));
+    refused("may not change resource", () -> write.apply("alice", new SlotHome(shop.getId(), 1, "m1", "m1").resource(Optional.empty())));
+    assertThatThrownBy(() -> write.apply("val", control.store.get(Table.RESOURCE, Policy.ID))).hasMessageStartingWith("NOT_FOUND");
+    Resource forgotten = home.forgotten().resource(Optional.empty());
+    assertThatThrownBy(() -> write.apply("bob", forgotten)).hasMessageStartingWith("NOT_FOUND");
+    write.apply("alice", forgotten);
+    assertThat(SlotHome.of(control.store.get(Table.RESOURCE, forgotten.getId()))).contains(home.forgotten());
+  }
+
+  @Test
+  @Tag("teams-22")
+  void operatorsDrainAndRemoveWorkers() {
+    Cluster.Builder cluster = Cluster.newBuilder();
+    cluster.getRootCaBuilder().setCaKey(ByteString.copyFromUtf8(PRIVATE));
+    control.cluster(cluster);
+    control.store.commit(Node.newBuilder().setId("w1").setDescription(NodeDescription.newBuilder().setCanManage(true)).build(),
+        Node.newBuilder().setId("m9").setRole(NodeRole.MANAGER).build());
+    Function<NodeSpec.Builder, Message> update = spec -> control.call(stub -> stub.updateNode(UpdateNodeRequest.newBuilder()
+        .setNodeId("w1").setNodeVersion(control.store.get(Table.NODE, "w1").getMeta().getVersion()).setSpec(spec).build()));
+    Function<String, Message> remove = id ->
+        control.call(stub -> stub.removeNode(RemoveNodeRequest.newBuilder().setNodeId(id).build()));
+
+    as("dave");
+    update.apply(NodeSpec.newBuilder().setAvailability(NodeSpec.Availability.DRAIN)
+        .setAnnotations(Annotations.newBuilder().putLabels("team", "pay")));
+    refused("may not change the role of node", () -> update.apply(NodeSpec.newBuilder().setDesiredRole(NodeRole.MANAGER)));
+    refused("more than the availability", () -> update.apply(NodeSpec.newBuilder().setMembership(NodeSpec.Membership.ACCEPTED)));
+    refused("may not remove node", () -> remove.apply("m9"));
+    assertThat(control.store.get(Table.CLUSTER, "cluster-id").getBlacklistedCertificatesMap()).isEmpty();
+    remove.apply("w1");
+    assertThat(control.store.get(Table.CLUSTER, "cluster-id").getRootCa()).isEqualTo(cluster.getRootCa());
+    assertThat(control.store.get(Table.TASK, "p1").getSpec()).isEqualTo(pay.getSpec().getTask());
+  }
+
+  private Answers<WatchMessage> watch(String user, List<Message> messages) {
+    WatchRequest.Builder request = WatchRequest.newBuilder().setIncludeOldObject(true);
+    Stream.of("service", "secret", "cluster", Policy.ID).forEach(kind -> request.addEntriesBuilder().setKind(kind).setActionValue(7));
+    Answers<WatchMessage> answers = new Answers<>(messages);
+    WatchGrpc.newStub(as(user).channel).watch(request.build(), answers);
+    settle();
+    messages.clear();
+    return answers;
+  }
+
+  @Test
+  @Tag("teams-20")
+  void watchesShowWhatListsShow() {
+    List<Message> member = new ArrayList<>();
+    List<Message> viewer = new ArrayList<>();
+    watch("alice", member);
+    watch("vera", viewer);
+    update("bob", change(pay, image("other")));
+    secret("bob", "pay_pw", Map.of());
+    apply();
+    assertThat(member).isEmpty();
+    control.cluster(Cluster.newBuilder().addUnlockKeys(EncryptionKey.newBuilder().setKey(ByteString.copyFromUtf8(PRIVATE))));
+    secret("alice", "shop_pw", Map.of());
+    assertThat(member.toString()).contains("shop_pw", "cluster-id").doesNotContain(PRIVATE);
+    assertThat(viewer.toString()).contains("pay_web", "old_object", "pay_pw").doesNotContain(PRIVATE, Policy.ID);
+
+    Service moving = as("erin").create(spec("db", "shop"));
+    member.clear();
+    update("erin", change(moving, spec -> image("after").accept(spec.setAnnotations(spec("db", "pay").getAnnotations()))));
+    assertThat(member.toString()).contains("WATCH_ACTION_REMOVE").doesNotContain("after");
+  }
+
+  private Answers<SubscribeLogsMessage> logs(String user, LogSelector.Builder selector) {
+    Answers<SubscribeLogsMessage> answers = new Answers<>(new ArrayList<>());
+    LogsGrpc.newStub(as(user).channel).subscribeLogs(SubscribeLogsRequest.newBuilder().setSelector(selector).build(), answers);
+    settle();
+    return answers;
+  }
+
+  private Answers<FromTask> connect(String user, OpenConnection.Builder open, ToTask... more) {
+    Answers<FromTask> answers = new Answers<>(new ArrayList<>());
+    StreamObserver<ToTask> call = TaskConnectionsGrpc.newStub(as(user).channel).connect(answers);
+    call.onNext(ToTask.newBuilder().setOpen(open).build());
+    Stream.of(more).forEach(call::onNext);
+    settle();
+    return answers;
+  }
+
+  private static OpenConnection.Builder port(String task) {
+    return OpenConnection.newBuilder().setTaskId(task).setPort(80);
+  }
+
+  @Test
+  @Tag("teams-17")
+  void logsAndConnectionsAreOfOwnTasks() {
+    assertThat(logs("alice", LogSelector.newBuilder().addServiceIds(shop.getId()).addTaskIds("p1")).end).startsWith("NOT_FOUND");
+    assertThat(logs("val", LogSelector.newBuilder().addServiceIds(pay.getId())).end).contains("may not read the logs of service");
+    assertThat(logs("alice", LogSelector.newBuilder().addNodeIds("w1")).end).startsWith("PERMISSION_DENIED");
+    assertThat(logs("vera", LogSelector.newBuilder().addTaskIds("s1")).end).startsWith("PERMISSION_DENIED");
+    assertThat(connect("alice", port("p1")).end).isEqualTo("NOT_FOUND: task p1 not found");
+    assertThat(connect("val", port("p1")).end).contains("may not connect to task pay_web.1");
+    assertThat(connect("alice", port("s1").setDriver(DriverCall.getDefaultInstance())).end).contains("anything but a task");
+    control.store.commit(task("s2", update("erin", change(shop, TeamCallsTest::mountRoot))));
+    assertThat(connect("alice", port("s2")).end).contains("may not connect to task shop_web.1: team shop may not mount /");
+    assertThat(control.streams.received).isEmpty();
+
+    assertThat(logs("alice", LogSelector.newBuilder().addServiceIds(shop.getId())).end).isEmpty();
+    assertThat(connect("alice", port("s1")).end).isEmpty();
+    assertThat(control.streams.received).hasSize(2);
+  }
+
+  /** Sends the body in two parts; returns how the call ended, and what of the body went on to the node. */
+  private String exec(String user, String body) {
+    control.streams.received.clear();
+    ByteString bytes = ByteString.copyFromUtf8(body);
+    return connect(user, port("s1").setEngine(EngineAccess.getDefaultInstance()),
+        ToTask.newBuilder().setCall(EngineCall.newBuilder().setMethod("POST").setTarget("/v1.41/containers/c/exec")
+            .addHeaders(EngineHeader.newBuilder().setName("content-length").setValue("" + bytes.size()))).build(),
+        ToTask.newBuilder().setData(bytes.substring(0, 6)).build(), ToTask.newBuilder().setData(bytes.substring(6)).build()).end
+        + control.streams.received.stream().map(part -> ((ToTask) part).getData().toStringUtf8()).collect(Collectors.joining());
+  }
+
+  @Test
+  void membersRunNoPrivilegedCommands() {
+    String plain = "{\"Privileged\":false,\"Cmd\":[\"echo\",\"\\\"Privileged\\\":true\"]}";
+    assertThat(exec("alice", plain)).isEqualTo(plain);
+    assertThat(exec("erin", "{\"Privileged\":true}")).isEqualTo("{\"Privileged\":true}");
+    for (String body : List.of("{\"Privileged\":true}", "{\"Privileged\":false, \"privileged\" : true}")) {
+      assertThat(exec("alice", body)).isEqualTo("PERMISSION_DENIED: user alice may not run a privileged command: that is for admins");
+    }
+    assertThat(exec("alice", "{\"Privile\\u0067ed\":true}")).startsWith("INVALID_ARGUMENT").doesNotContain("true");
+  }
+
+  @Test
+  @Tag("teams-28")
+  void aRemovedMemberLosesCallsAndStreams() {
+    List<Message> narrowed = new ArrayList<>();
+    Answers<?> stillViewer = watch("val", narrowed);
+    List<Answers<?>> streams = List.of(watch("alice", new ArrayList<>()), connect("alice", port("s1")),
+        logs("alice", LogSelector.newBuilder().addTaskIds("s1")));
+    Answers<?> ofPay = connect("bob", port("p1"));
+    policy.getTeamsBuilder(0).clearMembers();
+    apply();
+
+    assertThat(streams).allMatch(stream -> stream.end.startsWith("PERMISSION_DENIED"));
+    assertThat(control.streams.cancelled).isEqualTo(2);
+    assertThat(ofPay.end + stillViewer.end).isEmpty();
+    refused("may not call UpdateService", () -> update("alice", change(shop, image("other"))));
+    update("erin", change(shop, image("other")));
+    assertThat(narrowed.toString()).contains("other").doesNotContain(PRIVATE);
+  }
+
+  @Test
+  @Tag("teams-28")
+  void aPolicyThatIsNotCommittedYetCountsForWrites() {
+    policy.getTeamsBuilder(0).clearMembers();
+    control.store.store().update(tx ->
+        tx.update(Table.RESOURCE, new Policy(policy.build()).toResource(tx.get(Table.RESOURCE, Policy.ID))));
+    refused("may not create secret shop_x", () -> secret("alice", "shop_x", Map.of()));
+  }
+
+  @Test
+  @Tag("teams-34")
+  void rootIsNeverLockedOut() {
+    policy.clear();
+    apply();
+    refused("may not call", () -> services("erin"));
+    control.user = User.newBuilder().setName("root").setWay(User.Way.SOCKET).setOwnsMachine(true).build();
+    control.call(stub -> stub.removeResource(RemoveResourceRequest.newBuilder().setResourceId(Policy.ID).build()));
+    assertThat(services("erin")).hasSize(2);
+  }
+}
