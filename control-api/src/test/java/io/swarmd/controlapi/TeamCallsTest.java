@@ -159,7 +159,7 @@ class TeamCallsTest {
   }
 
   private static void mountRoot(ServiceSpec.Builder spec) {
-    spec.getTaskBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.MountType.BIND).setSource("/").setTarget("/m");
+    spec.getTaskBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.Type.BIND).setSource("/").setTarget("/m");
   }
 
   private Secret secret(String user, String name, Map<String, String> labels) {
