@@ -102,7 +102,8 @@ final class MemberNetworks {
       return Optional.empty();
     }
     String name = member.expanded(spec.getHostname());
-    if (name.equals(String.valueOf(Member.UNKNOWN)) || isOwnWord(member, name) || isShortName(member, name)) {
+    boolean isOfTask = name.equals(member.service().getAnnotations().getName() + "." + Member.UNKNOWN);
+    if (isOfTask || name.equals(String.valueOf(Member.UNKNOWN)) || isOwnWord(member, name) || isShortName(member, name)) {
       return Optional.empty();
     }
     return Stream.concat(member.service().getTask().getNetworksList().stream(), member.service().getNetworksList().stream())

@@ -259,6 +259,7 @@ class MemberRulesTest {
       endpoint { ports { target_port: 80 publish_mode: HOST } } | publish port 80 without
       task { networks { target: 'front' aliases: 'db.example.com' } container { hostname: 'any' } } |
       task { networks { target: 'public' aliases: ['web', 'shop_www'] } container { hostname: '{{.Node.Hostname}}' } } |
+      task { networks { target: 'public' } container { hostname: '{{.Task.Name}}' } } |
       task { networks { target: 'public' aliases: 'pay_web' } } | have the alias pay_web in the shared network Public
       task { networks { target: 'public' aliases: 'db' } } | have the alias db
       task { networks { target: 'api' aliases: 'shop_x.example.com' } } | have the alias shop_x.example.com
