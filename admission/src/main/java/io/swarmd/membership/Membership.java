@@ -11,6 +11,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.membership.MembershipException.Reason;
+import io.swarmd.model.access.Policy;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.store.Store;
 import io.swarmd.store.Table;
@@ -109,6 +110,11 @@ public final class Membership implements AutoCloseable {
       }
       return TimeLimit.on(MemberRemoval.remove(group, raftId), loop, STEP_LIMIT, "removing the member");
     });
+  }
+
+  /** Whether only managers that know teams may join (teams sheet, 1.6). */
+  public boolean hasAccessPolicy() {
+    return store.view().get(Table.RESOURCE, Policy.ID).isPresent();
   }
 
   /** All members. */

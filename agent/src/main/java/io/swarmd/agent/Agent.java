@@ -252,7 +252,7 @@ public final class Agent implements AutoCloseable {
   private CompletableFuture<NodeDescription> describe() {
     return executor.describe().thenCombine(storage.offer(), (described, offer) -> {
       NodeDescription.Builder full = described.toBuilder().setTlsInfo(settings.tlsInfo().get())
-          .setCanManage(true).addAllCsiInfo(offer.volumes()).addAllCsiControllers(offer.controllers());
+          .setCanManage(true).setKnowsTeams(true).addAllCsiInfo(offer.volumes()).addAllCsiControllers(offer.controllers());
       settings.hostname().ifPresent(full::setHostname);
       full.getResourcesBuilder().clearGeneric()
           .addAllGeneric(GenericResources.overridden(described.getResources().getGenericList(), settings.genericResources()));

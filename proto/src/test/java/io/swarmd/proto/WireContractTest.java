@@ -72,6 +72,7 @@ class WireContractTest {
         .map(FieldDescriptor::getFullName).toList();
     assertThat(own).containsExactlyInAnyOrder(PACKAGE + "NodeStatus.down_since", PACKAGE + "Node.released_addresses",
         PACKAGE + "NodeDescription.can_manage", PACKAGE + "JoinRequest.can_manage", PACKAGE + "Task.restarts",
+        PACKAGE + "NodeDescription.knows_teams", PACKAGE + "JoinRequest.knows_teams",
         PACKAGE + "Node.swarmd_beside", PACKAGE + "Node.manager_beside", PACKAGE + "Node.tunnel",
         PACKAGE + "NodeDescription.tunnel", PACKAGE + "NodeDescription.csi_controllers",
         PACKAGE + "Volume.message", PACKAGE + "VolumePublishStatus.csi_node_id",

@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl;
 
+import io.swarmd.swarmctl.access.AccessCommands;
 import io.swarmd.swarmctl.cluster.ClusterCommands;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Catalogue;
@@ -82,7 +83,8 @@ public final class SwarmctlMain {
         Section.of("What runs", ServiceCommands.group(), StackCommands.group(), TaskCommands.group(), PortForward.command()),
         Section.of("What it is given", DependencyCommands.configs(), ImageCommands.group(), NetworkCommands.group(),
             RegistryCommands.group(), DependencyCommands.secrets(), VolumeCommands.group()),
-        Section.of("The swarm itself", ClusterCommands.group(), NodeCommands.group(), HealthCommand.command(),
+        Section.of("The swarm itself", AccessCommands.group(),
+            ClusterCommands.group(), NodeCommands.group(), HealthCommand.command(),
             WatchCommand.command()),
         Section.of("Objects of programs around it", ExtensionCommands.group(), DependencyCommands.resources()),
         Section.of("This program", CompletionCommands.group(), Help.command(whole), VERSION)),

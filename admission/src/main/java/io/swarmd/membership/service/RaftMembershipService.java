@@ -1,5 +1,6 @@
 package io.swarmd.membership.service;
 
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.JoinRequest;
 import io.swarmd.api.JoinResponse;
@@ -27,6 +28,13 @@ public final class RaftMembershipService extends RaftMembershipGrpc.RaftMembersh
     Caller caller = Caller.current();
     if (!request.getCanManage()) {
       observer.onError(SwarmKitRefusal.REFUSAL.asRuntimeException());
+      membership.turnAway(caller.nodeId());
+      return;
+    }
+    if (!request.getKnowsTeams() && membership.hasAccessPolicy()) {
+      observer.onError(Status.FAILED_PRECONDITION.withDescription("this cluster has an access policy, which a swarmd of this "
+          + "release would not enforce: upgrade it before it joins as a manager, or join with the worker token")
+          .asRuntimeException());
       membership.turnAway(caller.nodeId());
       return;
     }

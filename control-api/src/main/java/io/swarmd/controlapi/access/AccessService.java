@@ -2,44 +2,102 @@ package io.swarmd.controlapi.access;
 
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Resource;
+import io.swarmd.api.Service;
 import io.swarmd.api.v1.AccessGrpc;
 import io.swarmd.api.v1.ApplyPolicyRequest;
 import io.swarmd.api.v1.ApplyPolicyResponse;
 import io.swarmd.api.v1.GetPolicyRequest;
 import io.swarmd.api.v1.GetPolicyResponse;
+import io.swarmd.api.v1.GetRightsRequest;
+import io.swarmd.api.v1.GetRightsResponse;
 import io.swarmd.api.v1.RemovePolicyRequest;
 import io.swarmd.api.v1.RemovePolicyResponse;
+import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.access.MemberRules;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.access.PolicyRisks;
+import io.swarmd.model.access.PolicyRules;
+import io.swarmd.model.access.Rights;
+import io.swarmd.proto.CallingUser;
 import io.swarmd.store.Store;
+import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.access.StoredObjects;
+import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.group.ManagerGroup;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 
-/** Stores and shows the access policy. */
+/** Checks, stores and shows the access policy (teams sheet, section 1). */
 public final class AccessService extends AccessGrpc.AccessImplBase {
 
+  /** Limit of faults, and of services, that one answer names. */
+  private static final int MOST_NAMED = 20;
+
   private final Calls calls;
+  private final Store store;
+  private final ManagerGroup managers;
+  private final StoredPolicy policies = new StoredPolicy();
 
   /** @param workers compute and send the responses */
   public AccessService(Environment environment, Store store, ManagerGroup managers, Executor workers) {
     this.calls = new Calls(environment, store, managers, workers);
+    this.store = store;
+    this.managers = managers;
   }
 
   @Override
   public void applyPolicy(ApplyPolicyRequest request, StreamObserver<ApplyPolicyResponse> observer) {
-    calls.write(observer, () -> {
-      Refusal.unlessGiven(request.hasPolicy());
-      Policy policy = new Policy(request.getPolicy());
-      return tx -> {
-        store(tx, policy);
-        return ApplyPolicyResponse.getDefaultInstance();
+    calls.writeWithSnapshot(observer, () -> {
+      Policy policy = checked(request);
+      return snapshot -> {
+        List<String> older = OlderManagers.in(snapshot, managers);
+        if (!older.isEmpty()) {
+          throw Refusal.failedPrecondition(unenforced(older));
+        }
+        List<String> warnings = warnings(policy, snapshot);
+        return tx -> {
+          store(tx, policy);
+          return ApplyPolicyResponse.newBuilder().addAllWarnings(warnings).build();
+        };
       };
     });
+  }
+
+  private static Policy checked(ApplyPolicyRequest request) {
+    Refusal.unlessGiven(request.hasPolicy());
+    List<PolicyRules.Finding> faults = PolicyRules.faults(request.getPolicy());
+    if (!faults.isEmpty()) {
+      throw Refusal.invalidArgument(faults.stream().limit(MOST_NAMED).map(String::valueOf).collect(Collectors.joining("; ")));
+    }
+    return new Policy(request.getPolicy());
+  }
+
+  private static String unenforced(List<String> older) {
+    return "managers of an older release would not enforce the policy, and these have not reported a newer one: "
+        + String.join(", ", older) + "; upgrade and start them, or demote them";
+  }
+
+  private static List<String> warnings(Policy policy, StoreView view) {
+    List<String> warnings = new ArrayList<>(PolicyRisks.of(policy));
+    StoredObjects objects = new StoredObjects(view);
+    List<String> broken = view.all(Table.SERVICE).stream().map(Service::getSpec)
+        .flatMap(spec -> policy.ownerOf(spec.getAnnotations()).flatMap(team -> MemberRules.refusal(policy, team, spec, objects))
+            .map(why -> "service " + spec.getAnnotations().getName() + " runs on, but its next change by a member is refused: "
+                + why).stream())
+        .sorted().toList();
+    broken.stream().limit(MOST_NAMED).forEach(warnings::add);
+    if (broken.size() > MOST_NAMED) {
+      warnings.add(broken.size() - MOST_NAMED + " more services break the rules of their teams");
+    }
+    return warnings;
   }
 
   private static void store(Transaction tx, Policy policy) {
@@ -58,7 +116,26 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   public void getPolicy(GetPolicyRequest request, StreamObserver<GetPolicyResponse> observer) {
     calls.read(observer, () -> view -> {
       GetPolicyResponse.Builder answer = GetPolicyResponse.newBuilder();
-      view.get(Table.RESOURCE, Policy.ID).ifPresent(stored -> answer.setPolicy(Policy.of(stored).message()));
+      policies.in(view).ifPresent(policy -> {
+        answer.setPolicy(policy.message()).addAllWarnings(warnings(policy, view));
+        Optional.of(OlderManagers.in(view, managers)).filter(older -> !older.isEmpty())
+            .ifPresent(older -> answer.addWarnings(unenforced(older)));
+      });
+      return answer.build();
+    });
+  }
+
+  /** Reads the whole state, as the caller's view hides the policy. */
+  @Override
+  public void getRights(GetRightsRequest request, StreamObserver<GetRightsResponse> observer) {
+    Optional<User> user = CallingUser.current();
+    calls.read(observer, () -> _ -> {
+      Optional<Policy> policy = policies.in(store.view());
+      Rights rights = Rights.of(user, policy);
+      GetRightsResponse.Builder answer = GetRightsResponse.newBuilder().setPolicyInForce(policy.isPresent())
+          .setAdmin(rights.admin()).setOperator(rights.operator()).setViewer(rights.viewer());
+      user.ifPresent(answer::setUser);
+      rights.teams().forEach(team -> answer.addTeams(team.toBuilder().clearMembers()));
       return answer.build();
     });
   }
@@ -68,6 +145,9 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
     calls.write(observer, () -> tx -> {
       if (tx.get(Table.RESOURCE, Policy.ID).isPresent()) {
         tx.delete(Table.RESOURCE, Policy.ID);
+      }
+      if (tx.get(Table.EXTENSION, Policy.ID).isPresent()) {
+        tx.delete(Table.EXTENSION, Policy.ID);
       }
       return RemovePolicyResponse.getDefaultInstance();
     });

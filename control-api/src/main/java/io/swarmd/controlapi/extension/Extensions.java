@@ -43,6 +43,7 @@ public final class Extensions {
     if (request.getAnnotations().getName().isEmpty()) {
       throw Refusal.invalidArgument("extension name must be provided");
     }
+    Resources.refusePolicy(request.getAnnotations().getName());
     Extension extension = Extension.newBuilder().setId(ObjectId.next(environment.random()))
         .setAnnotations(request.getAnnotations()).setDescription(request.getDescription()).build();
     return tx -> CreateExtensionResponse.newBuilder()
@@ -51,6 +52,7 @@ public final class Extensions {
 
   public Function<Transaction, RemoveExtensionResponse> remove(RemoveExtensionRequest request) {
     NamedObjects.checkId(Table.EXTENSION, request.getExtensionId());
+    Resources.refusePolicy(request.getExtensionId());
     return tx -> {
       NamedObjects.remove(tx, Table.EXTENSION, request.getExtensionId(), Table.RESOURCE,
           extension -> resources(tx, extension).limit(MAX_NAMED));

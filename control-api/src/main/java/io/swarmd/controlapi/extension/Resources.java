@@ -16,6 +16,7 @@ import io.swarmd.controlapi.listing.Labels;
 import io.swarmd.controlapi.listing.Union;
 import io.swarmd.controlapi.named.NamedObjects;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.access.Policy;
 import io.swarmd.model.id.ObjectId;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreException;
@@ -67,6 +68,8 @@ public final class Resources {
     if (request.getKind().isEmpty()) {
       throw Refusal.invalidArgument("Resource must belong to an Extension");
     }
+    refusePolicy(request.getAnnotations().getName());
+    refusePolicy(request.getKind());
     Resource.Builder resource = Resource.newBuilder().setId(ObjectId.next(environment.random()))
         .setAnnotations(request.getAnnotations()).setKind(request.getKind());
     if (request.hasPayload()) {
@@ -93,6 +96,7 @@ public final class Resources {
     if (request.getResourceId().isEmpty() || !request.hasResourceVersion()) {
       throw Refusal.invalidArgument("must include ID and version");
     }
+    refusePolicy(request.getResourceId());
     return tx -> {
       Resource.Builder changed = NamedObjects.find(tx, Table.RESOURCE, request.getResourceId()).toBuilder();
       if (request.hasAnnotations()) {
@@ -120,11 +124,20 @@ public final class Resources {
 
   public Function<Transaction, RemoveResourceResponse> remove(RemoveResourceRequest request) {
     checkId(request.getResourceId());
+    refusePolicy(request.getResourceId());
     return tx -> {
       NamedObjects.find(tx, Table.RESOURCE, request.getResourceId());
       tx.delete(Table.RESOURCE, request.getResourceId());
       return RemoveResourceResponse.getDefaultInstance();
     };
+  }
+
+  /** The access policy changes only by the calls that check it (teams sheet, 1.4). */
+  static void refusePolicy(String idOrName) {
+    if (idOrName.equalsIgnoreCase(Policy.ID)) {
+      throw Refusal.failedPrecondition(
+          Policy.ID + " is the access policy: use 'swarmctl access apply' or 'swarmctl access off'");
+    }
   }
 
   private static void checkId(String id) {

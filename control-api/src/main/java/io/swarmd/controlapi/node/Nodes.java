@@ -17,6 +17,7 @@ import io.swarmd.controlapi.call.KnownValues;
 import io.swarmd.controlapi.call.ObjectNames;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.listing.Listing;
+import io.swarmd.model.access.Policy;
 import io.swarmd.model.certificate.CertificateFields;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -75,6 +76,7 @@ public final class Nodes {
       Demotion.check(snapshot, seen, request.getSpec(), managers);
       return tx -> {
         Node stored = find(tx, request.getNodeId());
+        Promotion.checkKnowsTeams(tx, stored, request.getSpec());
         Node changed = stored.toBuilder().setSpec(request.getSpec())
             .setMeta(Meta.newBuilder(stored.getMeta()).setVersion(request.getNodeVersion())).build();
         return UpdateNodeResponse.newBuilder().setNode(CertificateFields.withoutKeys(tx.update(Table.NODE, changed))).build();
@@ -123,9 +125,7 @@ public final class Nodes {
 
     /** Throws if the spec promotes a node that did not report that it can be a manager. */
     static void check(Node node, NodeSpec wanted) {
-      boolean promotion = node.getSpec().getDesiredRole() == NodeRole.WORKER
-          && wanted.getDesiredRole() == NodeRole.MANAGER;
-      if (!promotion || node.getDescription().getCanManage()) {
+      if (!is(node, wanted) || node.getDescription().getCanManage()) {
         return;
       }
       String name = ObjectNames.of(node);
@@ -134,6 +134,18 @@ public final class Nodes {
               + "may stay a worker, or join anew with swarmd and the manager token"
           : "node " + name + " has not connected yet, so it is not known whether it can be a manager: promote it "
               + "once it is READY");
+    }
+
+    /** An older manager would lift every limit of the access policy (teams sheet, 1.6). */
+    static void checkKnowsTeams(StoreView view, Node node, NodeSpec wanted) {
+      if (is(node, wanted) && !node.getDescription().getKnowsTeams() && view.get(Table.RESOURCE, Policy.ID).isPresent()) {
+        throw Refusal.failedPrecondition("node " + ObjectNames.of(node) + " cannot be a manager: its swarmd is of an older "
+            + "release, which would not enforce the access policy; upgrade it first");
+      }
+    }
+
+    private static boolean is(Node node, NodeSpec wanted) {
+      return node.getSpec().getDesiredRole() == NodeRole.WORKER && wanted.getDesiredRole() == NodeRole.MANAGER;
     }
   }
 

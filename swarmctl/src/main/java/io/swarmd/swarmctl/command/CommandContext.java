@@ -6,6 +6,7 @@ import io.swarmd.api.ControlGrpc;
 import io.swarmd.api.HealthGrpc;
 import io.swarmd.api.LogsGrpc;
 import io.swarmd.api.WatchGrpc;
+import io.swarmd.api.v1.AccessGrpc;
 import io.swarmd.api.v1.BackupGrpc;
 import io.swarmd.api.v1.CapacityGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
@@ -53,6 +54,10 @@ public record CommandContext(InputStream in, PrintStream out, PrintStream err, F
 
   UsageGrpc.UsageBlockingStub usage(String socket) {
     return UsageGrpc.newBlockingStub(connect.apply(socket)).withMaxInboundMessageSize(Integer.MAX_VALUE);
+  }
+
+  AccessGrpc.AccessBlockingStub access(String socket) {
+    return AccessGrpc.newBlockingStub(connect.apply(socket));
   }
 
   BackupGrpc.BackupBlockingStub backup(String socket) {

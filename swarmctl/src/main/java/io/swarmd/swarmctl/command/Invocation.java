@@ -7,6 +7,7 @@ import io.swarmd.api.ControlGrpc;
 import io.swarmd.api.HealthGrpc;
 import io.swarmd.api.LogsGrpc;
 import io.swarmd.api.WatchGrpc;
+import io.swarmd.api.v1.AccessGrpc;
 import io.swarmd.api.v1.BackupGrpc;
 import io.swarmd.api.v1.CapacityGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
@@ -79,6 +80,11 @@ public final class Invocation {
   /** Returns what tasks use; only managers of swarmd have this service. */
   public UsageGrpc.UsageBlockingStub usage() {
     return session.usage(socket);
+  }
+
+  /** The access policy; only managers of swarmd have this service. */
+  public AccessGrpc.AccessBlockingStub access() {
+    return session.access(socket);
   }
 
   /** Creates backups; only managers of swarmd have this service. */

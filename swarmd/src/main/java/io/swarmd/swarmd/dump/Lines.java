@@ -9,6 +9,10 @@ import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import com.google.protobuf.TypeRegistry;
 import com.google.protobuf.util.JsonFormat;
+import io.swarmd.api.Resource;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.AccessToken;
+import io.swarmd.model.access.Policy;
 import io.swarmd.raftstore.LoggedEntry;
 import io.swarmd.raftstore.state.StoredState;
 import io.swarmd.store.Change;
@@ -17,6 +21,7 @@ import io.swarmd.store.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -28,7 +33,17 @@ import java.util.stream.Collectors;
 record Lines(UnaryOperator<Message> shown) {
 
   static Lines of(boolean redacted) {
-    return new Lines(redacted ? Redaction::of : UnaryOperator.identity());
+    return new Lines(redacted ? Redaction::of : Lines::withoutDigests);
+  }
+
+  /** Nobody who looks for a fault needs the digests of the access policy's tokens. */
+  private static Message withoutDigests(Message object) {
+    if (!(object instanceof Resource stored && stored.getId().equals(Policy.ID))) {
+      return object;
+    }
+    AccessPolicy.Builder policy = Policy.of(stored).message().toBuilder();
+    policy.getTokensBuilderList().forEach(AccessToken.Builder::clearSha256);
+    return policy.getTokensCount() == 0 ? stored : new Policy(policy.build()).toResource(Optional.of(stored));
   }
 
   String entry(LoggedEntry entry) {

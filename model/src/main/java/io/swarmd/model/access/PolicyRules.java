@@ -1,0 +1,268 @@
+package io.swarmd.model.access;
+
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.AccessToken;
+import io.swarmd.api.v1.OidcProvider;
+import io.swarmd.api.v1.PortRange;
+import io.swarmd.api.v1.Team;
+import io.swarmd.api.v1.TeamAllowances;
+import io.swarmd.model.certificate.CertificateText;
+import io.swarmd.model.constraint.Constraint;
+import io.swarmd.model.constraint.InvalidConstraintException;
+import io.swarmd.model.constraint.KnownKeys;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+
+/** Checks a policy before it is stored (teams sheet, 1.4). Pure. */
+public final class PolicyRules {
+
+  /** Every call of a user reads the lists, and the policy is one entry of the log. */
+  public static final int MOST_BYTES = 256 * 1024;
+  static final int MOST_ENTRIES = 1000;
+  static final int LONGEST_TEXT = 255;
+
+  private static final int LAST_PORT = 65_535;
+  private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,62}");
+  private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
+  private static final Pattern CAPABILITY = Pattern.compile("[A-Za-z][A-Za-z_]*");
+  private static final Pattern UNSEEN = Pattern.compile("\\p{C}|[\\p{Z}&&[^ ]]|^ | $");
+  private static final Set<String> THIS_MACHINE = Set.of("localhost", "127.0.0.1", "[::1]");
+
+  /**
+   * What is wrong or risky.
+   *
+   * @param field as the file names it, such as {@code teams.shop.stacks[1]}
+   * @param text continues the sentence that the field begins
+   */
+  public record Finding(String field, String text) {
+
+    @Override
+    public String toString() {
+      return field + " " + text;
+    }
+  }
+
+  private final AccessPolicy policy;
+  private final Set<String> tokens = new HashSet<>();
+  private final List<Finding> faults = new ArrayList<>();
+
+  private PolicyRules(AccessPolicy policy) {
+    this.policy = policy;
+  }
+
+  /** Returns why the policy cannot be stored; empty if it can. */
+  public static List<Finding> faults(AccessPolicy policy) {
+    if (policy.getSerializedSize() > MOST_BYTES) {
+      return List.of(new Finding("policy", "has " + policy.getSerializedSize() + " bytes, and may have " + MOST_BYTES
+          + ": name groups in place of their people"));
+    }
+    PolicyRules rules = new PolicyRules(policy);
+    rules.checkAll();
+    return List.copyOf(rules.faults);
+  }
+
+  /** Whether a team, a stack or a token may have this name. */
+  public static boolean isName(String name) {
+    return NAME.matcher(name).matches();
+  }
+
+  private void checkAll() {
+    checkTokens();
+    each("admins", policy.getAdminsList(), this::checkPerson);
+    each("operators", policy.getOperatorsList(), this::checkPerson);
+    each("viewers", policy.getViewersList(), this::checkPerson);
+    if (policy.hasOidc()) {
+      checkProvider(policy.getOidc());
+    }
+    Set<String> names = new HashSet<>();
+    Map<String, String> owners = new HashMap<>();
+    for (Team team : limited("teams", policy.getTeamsList())) {
+      String field = "teams." + team.getName();
+      checkName(field, team.getName());
+      if (!names.add(lower(team.getName()))) {
+        add(field, "is there twice; case does not count");
+      }
+      each(field + ".stacks", team.getStacksList(), (at, stack) -> {
+        checkName(at, stack);
+        String other = owners.putIfAbsent(lower(stack), team.getName());
+        if (other != null) {
+          add(at, "is " + stack + ", which team " + other + " has already: a stack belongs to one team");
+        }
+      });
+      checkTeam(field, team);
+    }
+  }
+
+  private void checkTokens() {
+    Map<String, String> digests = new HashMap<>();
+    for (AccessToken token : limited("tokens", policy.getTokensList())) {
+      String field = "tokens." + token.getName();
+      checkName(field, token.getName());
+      if (!tokens.add(token.getName())) {
+        add(field, "is there twice");
+      }
+      String other = digests.putIfAbsent(token.getSha256(), token.getName());
+      if (!DIGEST.matcher(token.getSha256()).matches()) {
+        add(field, "must be sha256: and 64 hexadecimal digits, as 'swarmctl access token' prints them, never the token itself");
+      } else if (other != null) {
+        add(field, "is the same token as " + other + ": make one for each");
+      }
+    }
+  }
+
+  private void checkPerson(String field, String entry) {
+    int colon = entry.indexOf(':');
+    String name = entry.substring(colon + 1);
+    if (!entry.equals("*") && name.contains("*")) {
+      add(field, "is " + entry + ", but there are no patterns: write a name, or \"*\" alone for everybody");
+    } else if (colon >= 0 && !Set.of("ou", "group", "oidc", "token").contains(entry.substring(0, colon))) {
+      add(field, "is " + entry + ": write a name, or begin with ou:, group:, oidc: or token:");
+    } else if (name.isEmpty() || name.startsWith(" ")) {
+      add(field, "needs a name right after the colon");
+    } else if (entry.startsWith("token:") && !tokens.contains(name)) {
+      add(field, "is " + entry + ", which is not below tokens: make it by 'swarmctl access token " + name + "'");
+    } else if (entry.startsWith("oidc:") && !policy.hasOidc()) {
+      add(field, "is " + entry + ", but there is no provider: add oidc with issuer and client_id");
+    }
+  }
+
+  private void checkProvider(OidcProvider provider) {
+    if (!isIssuer(provider.getIssuer())) {
+      add("oidc.issuer", "must be an address that begins with https://, without ? or #");
+    }
+    checkText("oidc.client_id", provider.getClientId());
+    if (!provider.getNameClaim().isEmpty()) {
+      checkText("oidc.name_claim", provider.getNameClaim());
+    }
+    if (!provider.getGroupsClaim().isEmpty()) {
+      checkText("oidc.groups_claim", provider.getGroupsClaim());
+    }
+    each("oidc.scopes", provider.getScopesList(), (at, scope) -> {
+      if (scope.contains(" ")) {
+        add(at, "has a blank: write a list, as [email, groups]");
+      }
+    });
+    byte[] certificates = provider.getCaCertificates().getBytes(StandardCharsets.UTF_8);
+    try {
+      if (certificates.length > 0 && CertificateText.holdsKey(certificates)) {
+        add("oidc.ca_certificates", "holds a private key: give only certificates");
+      } else if (certificates.length > 0) {
+        CertificateText.require(certificates);
+      }
+    } catch (IllegalArgumentException wrong) {
+      add("oidc.ca_certificates", wrong.getMessage());
+    }
+  }
+
+  /** Without TLS, anybody on the way could give out keys of the provider, unless that runs on the manager itself. */
+  private static boolean isIssuer(String text) {
+    try {
+      URI address = new URI(text);
+      return text.length() <= LONGEST_TEXT && address.getHost() != null && address.getQuery() == null
+          && address.getFragment() == null && address.getUserInfo() == null
+          && ("https".equals(address.getScheme())
+              || ("http".equals(address.getScheme()) && THIS_MACHINE.contains(address.getHost())));
+    } catch (URISyntaxException wrong) {
+      return false;
+    }
+  }
+
+  private void checkTeam(String field, Team team) {
+    each(field + ".members", team.getMembersList(), this::checkPerson);
+    if (team.getQuota().getNanoCpus() < 0 || team.getQuota().getMemoryBytes() < 0 || team.getQuota().getTasks() < 0) {
+      add(field + ".quota", "must not be negative");
+    }
+    List<PortRange> ports = limited(field + ".ports", team.getPortsList());
+    for (int i = 0; i < ports.size(); i++) {
+      PortRange range = ports.get(i);
+      if (range.getFirst() < 1 || range.getLast() > LAST_PORT || range.getLast() < range.getFirst()) {
+        add(field + ".ports[" + i + "]", "must be ports from 1 to " + LAST_PORT + ", the lower one first");
+      }
+    }
+    each(field + ".nodes", team.getNodesList(), (at, constraint) -> {
+      try {
+        KnownKeys.check(List.of(Constraint.parse(constraint)));
+      } catch (InvalidConstraintException wrong) {
+        add(at, "is no constraint: " + wrong.getMessage());
+      }
+    });
+    checkAllowances(field + ".allow", team.getAllow());
+  }
+
+  private void checkAllowances(String field, TeamAllowances allow) {
+    each(field + ".mounts", allow.getMountsList(), (at, path) -> {
+      if (!path.startsWith("/") || path.contains("{{") || (path + "/").matches(".*/\\.{1,2}/.*") || path.contains("//")) {
+        add(at, "must be a path that begins with /, without . or .. or templates in it");
+      }
+      checkNoPattern(at, path);
+    });
+    each(field + ".networks", allow.getNetworksList(), this::checkNoPattern);
+    each(field + ".secrets", allow.getSecretsList(), this::checkNoPattern);
+    each(field + ".configs", allow.getConfigsList(), this::checkNoPattern);
+    each(field + ".volumes", allow.getVolumesList(), this::checkNoPattern);
+    each(field + ".sysctls", allow.getSysctlsList(), this::checkNoPattern);
+    each(field + ".devices", allow.getDevicesList(), (_, _) -> {});
+    each(field + ".capabilities", allow.getCapabilitiesList(), (at, capability) -> {
+      if (!CAPABILITY.matcher(capability).matches()) {
+        add(at, "must be the name of a capability, as NET_ADMIN");
+      }
+    });
+  }
+
+  private void checkNoPattern(String field, String name) {
+    if (name.contains("*")) {
+      add(field, "is " + name + ", but there are no patterns: list each one");
+    }
+  }
+
+  private void checkName(String field, String name) {
+    if (!isName(name)) {
+      add(field, "must have up to 63 letters, digits, - _ or ., and begin with a letter or digit");
+    }
+  }
+
+  private boolean checkText(String field, String text) {
+    Optional<String> fault = text.isEmpty() ? Optional.of("must not be empty")
+        : text.length() > LONGEST_TEXT ? Optional.of("may have " + LONGEST_TEXT + " characters at most")
+        : UNSEEN.matcher(text).find() ? Optional.of("has a character that cannot be seen, or blanks around it: type it anew")
+        : Optional.empty();
+    fault.ifPresent(why -> add(field, why));
+    return fault.isEmpty();
+  }
+
+  private void each(String field, List<String> entries, BiConsumer<String, String> check) {
+    List<String> checked = limited(field, entries);
+    for (int i = 0; i < checked.size(); i++) {
+      if (checkText(field + "[" + i + "]", checked.get(i))) {
+        check.accept(field + "[" + i + "]", checked.get(i));
+      }
+    }
+  }
+
+  private <T> List<T> limited(String field, List<T> entries) {
+    if (entries.size() > MOST_ENTRIES) {
+      add(field, "has " + entries.size() + " entries, and may have " + MOST_ENTRIES);
+      return List.of();
+    }
+    return entries;
+  }
+
+  private void add(String field, String text) {
+    faults.add(new Finding(field, text));
+  }
+
+  private static String lower(String name) {
+    return name.toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,257 @@
+package io.swarmd.swarmctl.access;
+
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.OidcProvider;
+import io.swarmd.api.v1.Team;
+import io.swarmd.api.v1.TeamAllowances;
+import io.swarmd.api.v1.TeamQuota;
+import io.swarmd.compose.file.TextFile;
+import io.swarmd.compose.problem.Attribute;
+import io.swarmd.compose.problem.ComposeException;
+import io.swarmd.compose.problem.Place;
+import io.swarmd.compose.problem.Problem;
+import io.swarmd.compose.problem.Report;
+import io.swarmd.compose.yaml.Value;
+import io.swarmd.compose.yaml.Value.Fields;
+import io.swarmd.compose.yaml.Value.Items;
+import io.swarmd.compose.yaml.Value.Scalar;
+import io.swarmd.compose.yaml.YamlReader;
+import io.swarmd.model.access.PolicyRules;
+import io.swarmd.swarmctl.command.ClosestWord;
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.text.Sizes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads the YAML file of a policy (teams sheet, 1.3). */
+final class PolicyFile {
+
+  static final String DIGEST_PREFIX = "sha256:";
+
+  private static final List<String> OF_FILE = List.of("admins", "operators", "viewers", "teams", "oidc", "tokens");
+  private static final List<String> OF_TEAM = List.of("members", "stacks", "quota", "ports", "nodes", "allow");
+  private static final List<String> OF_QUOTA = List.of("cpus", "memory", "tasks");
+  private static final List<String> OF_ALLOW =
+      List.of("mounts", "networks", "secrets", "configs", "volumes", "capabilities", "sysctls", "devices");
+  private static final List<String> OF_OIDC =
+      List.of("issuer", "client_id", "name_claim", "groups_claim", "scopes", "ca_certificates");
+
+  private static final Pattern PORTS = Pattern.compile("([0-9]{1,9})(?: ?[-\u2013] ?([0-9]{1,9}))?");
+  private static final Pattern BARE_STAR = Pattern.compile("[\\[,:-]\\s*\\*\\s*([],#]|$)");
+  private static final Pattern CURLY_QUOTE = Pattern.compile("^[\u2018\u201c\u201e]");
+
+  /** Less is a size without its unit. */
+  private static final long LEAST_MEMORY = 1 << 20;
+
+  private final Report report = new Report();
+
+  /** Where each field stands, for what {@link PolicyRules} finds. */
+  private final Map<String, Place> places = new HashMap<>();
+  private final Set<String> wrong = new HashSet<>();
+
+  private PolicyFile() {}
+
+  /**
+   * @param file as messages name it
+   * @throws CommandException with a line for each mistake
+   */
+  static AccessPolicy read(byte[] content, String file) {
+    try {
+      return new PolicyFile().parse(TextFile.decode(content, file), file);
+    } catch (ComposeException mistakes) {
+      throw new CommandException(mistakes.getMessage());
+    }
+  }
+
+  private AccessPolicy parse(String text, String file) {
+    Attribute root = Attribute.root(report);
+    List<Value> documents = documents(text, file, root).stream().filter(document -> !isNothing(document)).toList();
+    if (documents.size() != 1) {
+      throw new ComposeException(documents.isEmpty()
+          ? new Problem(new Place(file, 0), "", "this file is empty: to have no policy, run 'swarmctl access off'")
+          : new Problem(documents.get(1).place(), "", "a second document begins here: a policy is one, so remove the ---"));
+    }
+    AccessPolicy policy = policy(new Field(documents.getFirst(), root));
+    PolicyRules.faults(policy).stream().filter(fault -> !wrong.contains(fault.field())).forEach(fault ->
+        report.error(new Problem(places.getOrDefault(fault.field(), new Place(file, 0)), fault.field(), fault.text())));
+    report.check();
+    return policy;
+  }
+
+  private static List<Value> documents(String text, String file, Attribute root) {
+    try {
+      return YamlReader.read(text, file, root);
+    } catch (ComposeException noYaml) {
+      Place place = noYaml.problems().getFirst().place();
+      boolean star = text.lines().skip(Math.max(0, place.line() - 1)).limit(1).anyMatch(line -> BARE_STAR.matcher(line).find());
+      throw star ? new ComposeException(new Problem(place, "", "YAML takes * for an alias: write \"*\" in quotes")) : noYaml;
+    }
+  }
+
+  private AccessPolicy policy(Field file) {
+    file.allowOnly(OF_FILE);
+    AccessPolicy.Builder policy = AccessPolicy.newBuilder().addAllAdmins(file.get("admins").texts())
+        .addAllOperators(file.get("operators").texts()).addAllViewers(file.get("viewers").texts());
+    file.get("teams").forEach(team -> policy.addTeams(team(team)));
+    file.get("tokens").forEach(token -> policy.addTokensBuilder().setName(token.at.name())
+        .setSha256(token.text().startsWith(DIGEST_PREFIX)
+            ? token.text().substring(DIGEST_PREFIX.length()).toLowerCase(Locale.ROOT) : ""));
+    Field oidc = file.get("oidc").allowOnly(OF_OIDC);
+    if (!isNothing(oidc.value)) {
+      policy.setOidc(OidcProvider.newBuilder().setIssuer(oidc.get("issuer").text()).setClientId(oidc.get("client_id").text())
+          .setNameClaim(oidc.get("name_claim").text()).setGroupsClaim(oidc.get("groups_claim").text())
+          .addAllScopes(oidc.get("scopes").texts()).setCaCertificates(oidc.get("ca_certificates").text()));
+    }
+    return policy.build();
+  }
+
+  private Team team(Field field) {
+    field.allowOnly(OF_TEAM);
+    Team.Builder team = Team.newBuilder().setName(field.at.name()).addAllMembers(field.get("members").texts())
+        .addAllStacks(field.get("stacks").texts()).addAllNodes(field.get("nodes").texts());
+    for (Field item : field.get("ports").items()) {
+      Matcher range = PORTS.matcher(item.written());
+      if (range.matches()) {
+        team.addPortsBuilder().setFirst(Integer.parseInt(range.group(1)))
+            .setLast(Integer.parseInt(range.group(range.group(2) == null ? 1 : 2)));
+      } else {
+        item.error("must be a port or a range, as 8000-8099; write several as [443, 8000-8099]");
+        team.addPortsBuilder();
+      }
+    }
+    Field quota = field.get("quota").allowOnly(OF_QUOTA);
+    TeamQuota limits = TeamQuota.newBuilder()
+        .setNanoCpus(quota.get("cpus").amount(PolicyFile::cpus, "a number above 0, as 8 or 0.5"))
+        .setMemoryBytes(quota.get("memory").amount(text -> Sizes.parseBytes(text).filter(bytes -> bytes >= LEAST_MEMORY),
+            "a size of 1m or more, as 512m or 16G"))
+        .setTasks(quota.get("tasks").amount(text -> Optional.of(text).filter(digits -> digits.matches("[0-9]{1,9}"))
+            .map(Long::valueOf), "a whole number above 0")).build();
+    if (!limits.equals(TeamQuota.getDefaultInstance())) {
+      team.setQuota(limits);
+    }
+    Field allow = field.get("allow").allowOnly(OF_ALLOW);
+    for (String kind : OF_ALLOW) {
+      allow.get(kind).texts().forEach(name ->
+          team.getAllowBuilder().addRepeatedField(TeamAllowances.getDescriptor().findFieldByName(kind), name));
+    }
+    return team.build();
+  }
+
+  private static Optional<Long> cpus(String text) {
+    try {
+      return Optional.of(Sizes.parseCpus(text));
+    } catch (IllegalArgumentException noNumber) {
+      return Optional.empty();
+    }
+  }
+
+  private static boolean isNothing(Value value) {
+    return value instanceof Scalar scalar && scalar.content() == null;
+  }
+
+  /** A value and its name. One that is missing stands at the place of the map around it. */
+  private final class Field {
+
+    final Value value;
+    final Attribute at;
+
+    Field(Value value, Attribute at) {
+      this.value = value;
+      this.at = at;
+      places.put(at.toString(), value.place());
+    }
+
+    void error(String text) {
+      if (wrong.add(at.toString())) {
+        at.error(value.place(), text);
+      }
+    }
+
+    Field get(String name) {
+      Value inner = value instanceof Fields fields ? fields.get(name) : null;
+      return new Field(inner == null ? new Scalar(null, value.place()) : inner, at.child(name));
+    }
+
+    void forEach(Consumer<Field> action) {
+      if (value instanceof Fields fields) {
+        fields.fields().keySet().forEach(name -> action.accept(get(name)));
+      } else if (!isNothing(value)) {
+        error((at.name().isEmpty() ? "this file " : "") + "must be a map, with lines such as NAME: VALUE");
+      }
+    }
+
+    /** Names that begin with {@code x-} are the user's own, for anchors. */
+    Field allowOnly(List<String> known) {
+      forEach(inner -> {
+        String name = inner.at.name();
+        if (!known.contains(name) && !name.startsWith("x-")) {
+          inner.error("is not known: " + hint(name, known));
+        }
+      });
+      return this;
+    }
+
+    private static String hint(String name, List<String> known) {
+      return OF_FILE.contains(name) ? "it belongs to the top level, so do not indent it"
+          : OF_TEAM.contains(name) ? "it belongs right below a team, so check how far it is indented"
+          : OF_QUOTA.contains(name) ? "it belongs below a team's quota"
+          : OF_ALLOW.contains(name) ? "it belongs below a team's allow"
+          : ClosestWord.to(name, known).map(word -> "did you mean " + word + "?")
+              .orElse("write one of " + String.join(", ", known));
+    }
+
+    /** A single value counts as a list of one. */
+    List<Field> items() {
+      List<Value> values = value instanceof Items list ? list.items() : isNothing(value) ? List.of() : List.of(value);
+      List<Field> items = new ArrayList<>();
+      values.forEach(item -> items.add(new Field(item, at.item(items.size()))));
+      return items;
+    }
+
+    List<String> texts() {
+      if (written().contains(",")) {
+        error("has a comma: write a list in brackets, as [a, b]");
+      }
+      return items().stream().map(Field::text).toList();
+    }
+
+    /** Numbers are refused, as YAML would make 7 of 007. */
+    String text() {
+      if (value instanceof Scalar(String text, Place _)) {
+        if (CURLY_QUOTE.matcher(text).find()) {
+          error("has the quotes of a word processor: type \" instead");
+        }
+        return text;
+      }
+      if (!isNothing(value)) {
+        error(value instanceof Scalar ? "must be a text: write it in quotes"
+            : "must be a text: write it in quotes, and without a blank after a colon, as \"ou:shop\"");
+      }
+      return "";
+    }
+
+    /** A number or a text; empty for anything else. */
+    String written() {
+      return value instanceof Scalar scalar && scalar.content() != null ? Value.text(scalar.content()) : "";
+    }
+
+    /** 0 where it is missing. A written 0 is refused, as it could mean nothing or no limit. */
+    long amount(Function<String, Optional<Long>> parse, String form) {
+      Optional<Long> amount = parse.apply(written()).filter(number -> number > 0);
+      if (amount.isEmpty() && !isNothing(value)) {
+        error("must be " + form + "; leave it out for no limit");
+      }
+      return amount.orElse(0L);
+    }
+  }
+}
