@@ -294,6 +294,11 @@ public final class Agent implements AutoCloseable {
     }
 
     @Override
+    public void accessPolicy(boolean exists) {
+      listener.accessPolicy(exists);
+    }
+
+    @Override
     public void assignments(AssignmentsMessage message) {
       workerLoop.execute(() -> worker.apply(Assigned.of(message)));
     }

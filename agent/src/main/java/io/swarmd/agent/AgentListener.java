@@ -22,6 +22,9 @@ public interface AgentListener {
    */
   default void changed(Optional<Node> node, Optional<ByteString> rootCa) {}
 
+  /** Whether the cluster has an access policy, as each session message says. */
+  default void accessPolicy(boolean exists) {}
+
   /** The node has registered with a manager. */
   default void registered() {}
 

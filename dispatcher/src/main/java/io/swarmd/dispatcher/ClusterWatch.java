@@ -3,10 +3,12 @@ package io.swarmd.dispatcher;
 import com.google.protobuf.Message;
 import io.swarmd.api.Cluster;
 import io.swarmd.api.Node;
+import io.swarmd.api.Resource;
 import io.swarmd.api.Task;
 import io.swarmd.api.Volume;
 import io.swarmd.dispatcher.session.HeartbeatPeriod;
 import io.swarmd.dispatcher.stream.Refusal;
+import io.swarmd.model.access.Policy;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.StoreView;
@@ -47,7 +49,7 @@ final class ClusterWatch implements Subscription.Watcher {
   /** Includes configs and secrets: a starting task gets their latest version. */
   @Override
   public Collection<Table<?>> kinds() {
-    return List.of(Table.CLUSTER, Table.CONFIG, Table.NODE, Table.SECRET, Table.TASK, Table.VOLUME);
+    return List.of(Table.CLUSTER, Table.CONFIG, Table.NODE, Table.RESOURCE, Table.SECRET, Table.TASK, Table.VOLUME);
   }
 
   @Override
@@ -59,6 +61,7 @@ final class ClusterWatch implements Subscription.Watcher {
         case Volume ignored -> assignments.volumeChanged(of(Table.VOLUME, change));
         case Node node -> nodeChanged(node.getId(), change);
         case Cluster cluster -> clusterChanged(cluster);
+        case Resource resource when resource.getId().equals(Policy.ID) -> sessionUpdates.sendToAll();
         default -> { }
       }
     }

@@ -6,6 +6,7 @@ import io.swarmd.api.SessionMessage;
 import io.swarmd.dispatcher.session.SessionContent;
 import io.swarmd.dispatcher.session.SessionStream;
 import io.swarmd.dispatcher.stream.Refusal;
+import io.swarmd.model.access.Policy;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -64,7 +65,9 @@ final class SessionUpdates {
     StoreView view = context.store().view();
     Optional<Node> node = content.isSendable() ? view.get(Table.NODE, record.nodeId()) : Optional.empty();
     return node.map(found -> awaitsPort(record, found) ? content.withoutKeys().message(record.sessionId(), found)
-        : content.message(record.sessionId(), found));
+        : content.message(record.sessionId(), found))
+        .map(message -> view.get(Table.RESOURCE, Policy.ID).isEmpty() ? message
+            : message.toBuilder().setHasAccessPolicy(true).build());
   }
 
   /**

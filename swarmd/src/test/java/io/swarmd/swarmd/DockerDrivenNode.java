@@ -1,6 +1,7 @@
 package io.swarmd.swarmd;
 
 
+import io.grpc.Channel;
 import io.swarmd.dockerapi.EngineApi;
 import io.swarmd.dockerapi.local.LocalEngine;
 import io.swarmd.dockerapi.swarm.NodeLife.State;
@@ -81,6 +82,11 @@ final class DockerDrivenNode implements AutoCloseable {
     return address;
   }
 
+  /** The services of its manager, for calls as the node itself. */
+  Channel manager() {
+    return swarm.standing().managers().orElseThrow();
+  }
+
   State state() {
     return swarm.standing().state();
   }
@@ -97,8 +103,13 @@ final class DockerDrivenNode implements AutoCloseable {
 
   /** Runs a docker command against the server at an address. */
   static CommandResult at(String host, String input, String... words) {
+    return run(List.of("docker", "-H", host), input, words);
+  }
+
+  /** Runs a command that begins with these words. */
+  static CommandResult run(List<String> first, String input, String... words) {
     try {
-      List<String> line = new ArrayList<>(List.of("docker", "-H", host));
+      List<String> line = new ArrayList<>(first);
       line.addAll(List.of(words));
       Path out = Files.createTempFile("docker", ".out");
       Path err = Files.createTempFile("docker", ".err");

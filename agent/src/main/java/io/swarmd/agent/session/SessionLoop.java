@@ -54,6 +54,9 @@ public final class SessionLoop implements Session.Listener {
     /** Receives what is new in a session message. */
     void news(NodeNews news);
 
+    /** Receives with each session message whether the cluster has an access policy. */
+    default void accessPolicy(boolean exists) {}
+
     /** The manager opens or ends a log subscription, whose lines are sent over the same connection. */
     void subscription(DispatcherClient client, SubscriptionMessage message);
 
@@ -162,6 +165,7 @@ public final class SessionLoop implements Session.Listener {
     NodeNews news = known.news(message);
     known = known.with(news);
     owner.news(news);
+    owner.accessPolicy(message.getHasAccessPolicy());
     if (!announced) {
       announced = true;
       everRegistered = true;

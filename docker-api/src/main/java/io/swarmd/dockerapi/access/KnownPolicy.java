@@ -16,8 +16,6 @@ import io.swarmd.dockerapi.swarm.ManagerGate;
 import io.swarmd.dockerapi.swarm.NodeLife;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.Optional;
@@ -45,8 +43,7 @@ public final class KnownPolicy implements AutoCloseable {
 
   private final NodeLife node;
   private final Managers managers;
-  /** Exists while the cluster has a policy, for a start without a leader. It is empty, as the disk may have to be encrypted. */
-  private final Path marker;
+  private final PolicyMarker marker;
   private final Context.CancellableContext watching = Context.ROOT.withCancellation();
   private volatile Optional<Policy> last;
   private volatile boolean following;
@@ -55,8 +52,8 @@ public final class KnownPolicy implements AutoCloseable {
   private KnownPolicy(NodeLife node, Path stateDirectory) {
     this.node = node;
     this.managers = ManagerGate.managers(node);
-    this.marker = stateDirectory.resolve(Policy.MARKER);
-    this.last = Files.exists(marker) ? Optional.of(UNREAD) : Optional.empty();
+    this.marker = new PolicyMarker(stateDirectory);
+    this.last = marker.exists() ? Optional.of(UNREAD) : Optional.empty();
   }
 
   public static KnownPolicy start(NodeLife node, Path stateDirectory) {
@@ -94,7 +91,7 @@ public final class KnownPolicy implements AutoCloseable {
     try {
       return ask();
     } catch (Failure | StatusRuntimeException unanswered) {
-      return last.or(() -> Optional.of(UNREAD).filter(unread -> Files.exists(marker)));
+      return last.or(() -> Optional.of(UNREAD).filter(unread -> marker.exists()));
     }
   }
 
@@ -155,7 +152,7 @@ public final class KnownPolicy implements AutoCloseable {
   /** A worker never reads the policy, and what it read as a manager goes out of date. Leaving the swarm deletes the marker. */
   private void withoutManager() {
     NodeLife.Standing standing = node.standing();
-    Optional<Policy> known = !Files.exists(marker) && (!standing.isManager() || standing.state() == NodeLife.State.INACTIVE)
+    Optional<Policy> known = !marker.exists() && (!standing.isManager() || standing.state() == NodeLife.State.INACTIVE)
         ? Optional.empty() : standing.isManager() ? last : Optional.of(UNREAD);
     if (!known.equals(last)) {
       last = known;
@@ -166,15 +163,7 @@ public final class KnownPolicy implements AutoCloseable {
   private void set(Optional<Policy> policy) {
     last = policy;
     onChange.run();
-    try {
-      if (policy.isEmpty()) {
-        Files.deleteIfExists(marker);
-      } else if (!Files.exists(marker)) {
-        Files.write(marker, new byte[0]);
-      }
-    } catch (IOException failed) {
-      log.warn("{} does not show whether the cluster has an access policy: {}", marker, failed.toString());
-    }
+    marker.set(policy.isPresent());
   }
 
   @Override

@@ -23,9 +23,6 @@ public final class Policy {
   public static final Extension EXTENSION = Extension.newBuilder().setId(ID).setAnnotations(Annotations.newBuilder().setName(ID))
       .setDescription("Who may do what, kept by managers").build();
 
-  /** The empty file in a node's state directory which says that its cluster has a policy. */
-  public static final String MARKER = "has-access-policy";
-
   private static final String EVERYBODY = "*";
   private static final String TOKEN = "token:";
 

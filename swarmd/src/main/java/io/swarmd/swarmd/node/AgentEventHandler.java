@@ -7,6 +7,7 @@ import io.swarmd.api.IssuanceStatus;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.WeightedPeer;
+import io.swarmd.dockerapi.access.PolicyMarker;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.join.TrustedRoots;
@@ -34,6 +35,7 @@ final class AgentEventHandler implements AgentListener {
   private final Consumer<Optional<Role>> renewal;
   private final Consumer<String> fatal;
   private final NodeIdentity identity;
+  private final PolicyMarker policy;
   private Role wanted;
   private Role reconciled;
   private volatile boolean removed;
@@ -43,7 +45,8 @@ final class AgentEventHandler implements AgentListener {
    * @param fatal called with the reason when the agent has ended by itself
    */
   AgentEventHandler(Environment environment, NodeIdentity identity, TrustedRoots roots, KnownManagers managers,
-      Consumer<Optional<Role>> renewal, Consumer<String> fatal) {
+      Consumer<Optional<Role>> renewal, Consumer<String> fatal, PolicyMarker policy) {
+    this.policy = policy;
     this.environment = environment;
     this.identity = identity;
     this.roots = roots;
@@ -64,6 +67,11 @@ final class AgentEventHandler implements AgentListener {
   public void changed(Optional<Node> node, Optional<ByteString> rootCa) {
     rootCa.ifPresent(this::trust);
     node.ifPresent(this::renewWhenAsked);
+  }
+
+  @Override
+  public void accessPolicy(boolean exists) {
+    policy.set(exists);
   }
 
   private void trust(ByteString bundle) {

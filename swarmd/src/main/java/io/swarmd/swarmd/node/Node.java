@@ -13,6 +13,7 @@ import io.swarmd.api.NodeSpec;
 import io.swarmd.api.NodeTLSInfo;
 import io.swarmd.csi.NodeStorage;
 import io.swarmd.dispatcher.assignment.ClusterLogins;
+import io.swarmd.dockerapi.access.PolicyMarker;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.certificate.Expiry;
 import io.swarmd.identity.certificate.NodeCredentials;
@@ -134,7 +135,7 @@ public final class Node implements AutoCloseable {
         : choice.open(directory.path(), engine, identity.current().nodeId(), networks));
     storage = made.keep(StorageDrivers.find(environment, options, choice));
     news = new AgentEventHandler(environment, identity, new TrustedRoots(identity, directory.certificates()), managers,
-        renewer::renewNow, this::failed);
+        renewer::renewNow, this::failed, new PolicyMarker(directory.path()));
     agent = newAgent(options);
     measuring.showUsage(agent::usage, environment::now, directory.path());
     try {

@@ -7,6 +7,7 @@ import io.swarmd.api.IssuanceStatus;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeSpec;
+import io.swarmd.dockerapi.access.PolicyMarker;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.certificate.CertificateAuthority;
 import io.swarmd.identity.certificate.NodeCredentials;
@@ -35,7 +36,8 @@ class AgentEventHandlerTest {
         new NodeSubject("node", certificate, "cluster"), Duration.ofHours(2), environment.now()));
     return new AgentEventHandler(environment, identity,
         new TrustedRoots(identity, new CertificateFiles(Path.of("unused"))),
-        new KnownManagers(environment.random(), List.of(), managers -> { }), renewals::add, failure -> { });
+        new KnownManagers(environment.random(), List.of(), managers -> { }), renewals::add, failure -> { },
+        new PolicyMarker(Path.of("unused")));
   }
 
   private static Optional<Node> node(NodeRole role, NodeRole desired) {
