@@ -59,7 +59,8 @@ final class ControlFixture implements AutoCloseable {
           .intercept(new AccessCheck(environment, store.store(), (who, method, why) -> refusals.add(why)))
           .intercept(new ServerInterceptor() {
             @Override
-            public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
               return Contexts.interceptCall(Context.current().withValue(CallingUser.KEY, user), call, headers, next);
             }
           })

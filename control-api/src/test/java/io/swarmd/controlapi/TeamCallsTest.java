@@ -230,7 +230,8 @@ class TeamCallsTest {
     refused("user val may not remove service pay_web: it is in no stack of team shop (shop)", () -> remove("val", pay));
     refused("user val may not change service pay_web", () -> update("val", change(pay, image("other"))));
     refused("user vera may not call RemoveService: that is for members of teams", () -> remove("vera", pay));
-    refused("may not remove task", () -> as("val").call(stub -> stub.removeTask(RemoveTaskRequest.newBuilder().setTaskId("p1").build())));
+    refused("may not remove task",
+        () -> as("val").call(stub -> stub.removeTask(RemoveTaskRequest.newBuilder().setTaskId("p1").build())));
     assertThat(control.refusals).hasSize(4);
 
     update("alice", change(shop, image("other")));
@@ -278,7 +279,8 @@ class TeamCallsTest {
 
   @Test
   void hiddenServicesStillHoldTheirPortsAndSecrets() {
-    Consumer<ServiceSpec.Builder> port = spec -> spec.getEndpointBuilder().addPortsBuilder().setTargetPort(80).setPublishedPort(8001);
+    Consumer<ServiceSpec.Builder> port =
+        spec -> spec.getEndpointBuilder().addPortsBuilder().setTargetPort(80).setPublishedPort(8001);
     update("bob", change(pay, port));
     assertThatThrownBy(() -> update("alice", change(shop, port)))
         .hasMessage("INVALID_ARGUMENT: port '8001' is already in use by another service");
@@ -307,15 +309,18 @@ class TeamCallsTest {
     Cluster.Builder cluster = Cluster.newBuilder();
     cluster.getRootCaBuilder().getJoinTokensBuilder().setWorker(PRIVATE).setManager(PRIVATE);
     control.cluster(cluster);
-    Function<String, String> shown = user -> as(user).call(stub -> stub.listClusters(ListClustersRequest.getDefaultInstance())).toString();
-    assertThat(Stream.of("alice", "vera", "dave").map(shown)).allMatch(text -> text.contains("cluster-id") && !text.contains(PRIVATE));
+    Function<String, String> shown =
+        user -> as(user).call(stub -> stub.listClusters(ListClustersRequest.getDefaultInstance())).toString();
+    assertThat(Stream.of("alice", "vera", "dave").map(shown))
+        .allMatch(text -> text.contains("cluster-id") && !text.contains(PRIVATE));
     assertThat(shown.apply("erin")).contains(PRIVATE);
   }
 
   @Test
   @Tag("teams-21")
   void viewersGetNoContentsAndMembersKeepThem() {
-    Service read = as("val").call(stub -> stub.getService(GetServiceRequest.newBuilder().setServiceId(shop.getId()).build())).getService();
+    Service read =
+        as("val").call(stub -> stub.getService(GetServiceRequest.newBuilder().setServiceId(shop.getId()).build())).getService();
     assertThat(read).isEqualTo(shop);
     update("val", change(shop, image("other")));
     control.store.commit(ExecRuns.EXTENSION);
@@ -345,8 +350,10 @@ class TeamCallsTest {
             .setResourceVersion(control.store.get(Table.RESOURCE, next.getId()).getMeta().getVersion()).build()));
 
     refused("history of a service", () -> write.apply("alice", control.store.get(Table.RESOURCE, shop.getId())));
-    refused("may not change resource", () -> write.apply("alice", new SlotHome(shop.getId(), 1, "m1", "m1").resource(Optional.empty())));
-    assertThatThrownBy(() -> write.apply("val", control.store.get(Table.RESOURCE, Policy.ID))).hasMessageStartingWith("NOT_FOUND");
+    refused("may not change resource",
+        () -> write.apply("alice", new SlotHome(shop.getId(), 1, "m1", "m1").resource(Optional.empty())));
+    assertThatThrownBy(() -> write.apply("val", control.store.get(Table.RESOURCE, Policy.ID)))
+        .hasMessageStartingWith("NOT_FOUND");
     Resource forgotten = home.forgotten().resource(Optional.empty());
     assertThatThrownBy(() -> write.apply("bob", forgotten)).hasMessageStartingWith("NOT_FOUND");
     write.apply("alice", forgotten);
@@ -380,7 +387,8 @@ class TeamCallsTest {
 
   private Answers<WatchMessage> watch(String user, List<Message> messages) {
     WatchRequest.Builder request = WatchRequest.newBuilder().setIncludeOldObject(true);
-    Stream.of("service", "secret", "cluster", Policy.ID).forEach(kind -> request.addEntriesBuilder().setKind(kind).setActionValue(7));
+    Stream.of("service", "secret", "cluster", Policy.ID)
+        .forEach(kind -> request.addEntriesBuilder().setKind(kind).setActionValue(7));
     Answers<WatchMessage> answers = new Answers<>(messages);
     WatchGrpc.newStub(as(user).channel).watch(request.build(), answers);
     settle();
@@ -466,7 +474,8 @@ class TeamCallsTest {
     assertThat(exec("alice", plain)).isEqualTo(plain);
     assertThat(exec("erin", "{\"Privileged\":true}")).isEqualTo("{\"Privileged\":true}");
     for (String body : List.of("{\"Privileged\":true}", "{\"Privileged\":false, \"privileged\" : true}")) {
-      assertThat(exec("alice", body)).isEqualTo("PERMISSION_DENIED: user alice may not run a privileged command: that is for admins");
+      assertThat(exec("alice", body))
+          .isEqualTo("PERMISSION_DENIED: user alice may not run a privileged command: that is for admins");
     }
     assertThat(exec("alice", "{\"Privile\\u0067ed\":true}")).startsWith("INVALID_ARGUMENT").doesNotContain("true");
   }

@@ -16,6 +16,12 @@ import io.swarmd.api.IssueNodeCertificateRequest;
 import io.swarmd.api.ListClustersRequest;
 import io.swarmd.api.NodeCAGrpc;
 import io.swarmd.api.RemoveNodeRequest;
+import io.swarmd.api.v1.AccessGrpc;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.ApplyPolicyRequest;
+import io.swarmd.api.v1.Team;
+import io.swarmd.api.v1.User;
+import io.swarmd.controlapi.access.LeastRole;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.certificate.CertificateAuthority;
 import io.swarmd.identity.certificate.CertificateRequest;
@@ -25,15 +31,19 @@ import io.swarmd.identity.certificate.PrivateKeys;
 import io.swarmd.identity.certificate.RootCertificates;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.NodeChannels;
+import io.swarmd.model.access.Policy;
+import io.swarmd.proto.CallingUser;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -302,6 +312,44 @@ class AuthorizationWalkTest {
   @Test
   void aWorkerCannotSayItForwardsForAManager() {
     walk(as(ours("w1", Role.WORKER)), forwarding("m1", Role.MANAGER), Access.ANYBODY, "unauthorized forwarder role");
+  }
+
+  /** Users come by the socket, and from there by the remote port of the leader. */
+  @Test
+  @Tag("teams-19")
+  void usersMayCallWhatTheirRoleAllows() {
+    AccessPolicy policy = AccessPolicy.newBuilder().addAdmins("erin").addViewers("viewer").addOperators("operator")
+        .addTeams(Team.newBuilder().setName("shop").addStacks("shop").addMembers("member")).build();
+    AccessGrpc.newBlockingStub(lone.control).applyPolicy(ApplyPolicyRequest.newBuilder().setPolicy(policy).build());
+    Map<ManagedChannel, List<ServerServiceDefinition>> servers =
+        Map.of(lone.control, lone.manager.socketServices(), as(ours("m2", Role.MANAGER)), lone.manager.remoteServices());
+    Map<String, Set<String>> admitted = new HashMap<>();
+    List<Runnable> checks = new ArrayList<>();
+    for (String name : List.of("member", "viewer", "operator", "unknown")) {
+      User user = User.newBuilder().setName(name).setWay(User.Way.CERTIFICATE).build();
+      Metadata headers = new Metadata();
+      headers.put(CallingUser.HEADER, user);
+      servers.forEach((channel, services) -> methods(services).forEach(method -> {
+        boolean may = LeastRole.of(method.getFullMethodName()).isHeldBy(new Policy(policy).rightsOf(user));
+        CompletableFuture<Status> end = end(channel, method, headers, may ? LET_IN : PATIENCE);
+        checks.add(() -> assertThat(String.valueOf(end.join().getDescription()).startsWith("user " + name + " may not call "))
+            .as(name + " calls " + method.getFullMethodName() + ": " + end.join()).isEqualTo(!may));
+        if (may && method.getFullMethodName().startsWith("docker.")) {
+          admitted.computeIfAbsent(name, first -> new HashSet<>()).add(method.getBareMethodName());
+        }
+      }));
+    }
+    checks.forEach(Runnable::run);
+
+    String reads = "(Get|List)(Node|Cluster|Task|Service|Network|Secret|Config|Volume|Resource|Extension).*|Watch|Check";
+    assertThat(admitted.get("unknown")).containsExactly("Check");
+    assertThat(admitted.get("viewer")).allMatch(method -> method.matches(reads));
+    assertThat(admitted.get("operator")).allMatch(method -> method.matches(reads + "|(Update|Remove)Node"));
+    assertThat(admitted.get("member")).allMatch(method -> method.matches(
+        reads + "|(Create|Update|Remove)(Service|Network|Secret|Config|Volume)|RemoveTask|UpdateResource|SubscribeLogs"));
+    assertThat(LeastRole.listed()).noneMatch(method -> method.matches(".*\\.(Backup|KeyRing|Replica|RaftTransport)/.*"));
+    assertThat(methods(lone.manager.remoteServices())).extracting(MethodDescriptor::getFullMethodName)
+        .containsAll(LeastRole.listed());
   }
 
   @Test

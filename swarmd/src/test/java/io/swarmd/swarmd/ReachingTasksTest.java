@@ -7,22 +7,31 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
+import io.swarmd.api.ControlGrpc;
+import io.swarmd.api.CreateSecretRequest;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
+import io.swarmd.api.SecretSpec;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.AccessGrpc;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.ApplyPolicyRequest;
 import io.swarmd.api.v1.FindTaskRequest;
 import io.swarmd.api.v1.FromTask;
 import io.swarmd.api.v1.NetworkProbe;
 import io.swarmd.api.v1.OpenConnection;
 import io.swarmd.api.v1.TaskCommand;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
+import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.TerminalSize;
 import io.swarmd.api.v1.ToTask;
+import io.swarmd.api.v1.User;
+import io.swarmd.proto.CallingUser;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,6 +43,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -41,6 +51,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -283,13 +294,36 @@ class ReachingTasksTest {
         "the task is in no network of this node's swarmd");
   }
 
+  /** A member of a team calls both followers, of which one may have become the leader. */
+  private static void aMemberHasItsRightsOnly() {
+    User alice = User.newBuilder().setName("alice").setWay(User.Way.CERTIFICATE).build();
+    for (String manager : List.of("m2", "m3")) {
+      ControlGrpc.ControlBlockingStub control = swarm.control(manager).withInterceptors(CallingUser.sending(() -> alice));
+      assertThat(await().atMost(PATIENCE).ignoreExceptions().until(
+          () -> control.listTasks(ListTasksRequest.getDefaultInstance()), Objects::nonNull).getTasksList()).isEmpty();
+      SecretSpec.Builder secret = SecretSpec.newBuilder().setData(ByteString.copyFromUtf8("x"));
+      secret.getAnnotationsBuilder().setName("pay_pw");
+      assertThatThrownBy(() -> control.createSecret(CreateSecretRequest.newBuilder().setSpec(secret).build()))
+          .hasMessageStartingWith("PERMISSION_DENIED: user alice may not create secret pay_pw");
+      assertThatThrownBy(() -> at(manager).withInterceptors(CallingUser.sending(() -> alice))
+          .findTask(FindTaskRequest.newBuilder().setReference(taskOn("m3")).build())).hasMessageStartingWith("NOT_FOUND");
+    }
+  }
+
   @Test
   @Order(7)
-  void aConnectionOutlivesTheLeader() throws Exception {
+  @Tag("teams-32")
+  void aConnectionAndTheLimitsOfUsersOutliveTheLeader() throws Exception {
+    AccessGrpc.newBlockingStub(swarm.channel("m2"))
+        .applyPolicy(ApplyPolicyRequest.newBuilder().setPolicy(AccessPolicy.newBuilder()
+        .addAdmins("erin").addTeams(Team.newBuilder().setName("shop").addStacks("shop").addMembers("alice"))).build());
+    // Followers answer FindTask from their own state.
+    await().atMost(PATIENCE).untilAsserted(ReachingTasksTest::aMemberHasItsRightsOnly);
     Talk talk = Talk.command("m2", taskOn("m3"), TaskCommand.newBuilder().setInput(true), "cat");
     talk.say("before\n");
     talk.hearUntil("before");
     swarm.stop("m1");
+    aMemberHasItsRightsOnly();
     await().atMost(PATIENCE).ignoreExceptions().until(() -> nodes().stream().anyMatch(node ->
         node.getManagerStatus().getLeader() && !node.getDescription().getHostname().equals("m1")));
     talk.say("after\n");

@@ -24,14 +24,15 @@ final class ExecRequest {
    * A JSON string, the colon that makes it a key, and a value of false. A parser would not do: the Engine's takes keys in any
    * case and several times, and ours would have to agree with it on each.
    */
-  private static final Pattern STRING = Pattern.compile("(?s)\"([^\"\\\\]*+(?:\\\\.[^\"\\\\]*+)*+)(?:\"|\\\\?\\z)\\s*+(:\\s*+(false)?)?");
+  private static final Pattern STRING =
+      Pattern.compile("(?s)\"([^\"\\\\]*+(?:\\\\.[^\"\\\\]*+)*+)(?:\"|\\\\?\\z)\\s*+(:\\s*+(false)?)?");
   private static final Pattern PLAIN_KEY = Pattern.compile("[A-Za-z]+");
 
   private final User user;
   private ByteString body = ByteString.EMPTY;
   /** Of the body; negative unless the call creates a command. */
   private int length = -1;
-  private boolean called;
+  private boolean begun;
 
   ExecRequest(User user) {
     this.user = user;
@@ -42,6 +43,7 @@ final class ExecRequest {
     if (message.hasCall()) {
       begin(message.getCall());
     }
+    begun |= message.hasCall() || message.hasData();
     if (length < 0 || !message.hasData()) {
       return Optional.of(message);
     }
@@ -57,10 +59,9 @@ final class ExecRequest {
   }
 
   private void begin(EngineCall call) {
-    if (called) {
-      throw Refusal.invalidArgument("a connection carries one call of the Engine");
+    if (begun) {
+      throw Refusal.invalidArgument("a connection carries one call of the Engine, and that comes before all data");
     }
-    called = true;
     if (CREATES_COMMAND.matcher(call.getTarget()).matches()) {
       List<String> lengths = values(call, "Content-Length");
       if (lengths.size() != 1 || !lengths.getFirst().matches("[0-9]{1,7}") || Integer.parseInt(lengths.getFirst()) > MAX_BYTES

@@ -148,7 +148,8 @@ final class CheckedTransaction implements Transaction {
     }
     boolean ofOthers = !head.byName(table, name).stream().allMatch(visible::owns)
         || !isNewData(object) && policy.message().getTeamsList().stream().anyMatch(any -> visible.allows(any, object))
-        || object instanceof Service && !head.find(Index.SERVICE_BY_START_ORDER, Index.nameKey(name)).stream().allMatch(visible::owns);
+        || object instanceof Service
+            && !head.find(Index.SERVICE_BY_START_ORDER, Index.nameKey(name)).stream().allMatch(visible::owns);
     if (ofOthers) {
       throw Refusal.of(Status.PERMISSION_DENIED, "team " + team.getName() + " may not use the name " + name + " for a " + table
           + ": choose another that begins with " + team.getStacks(0) + "_");
@@ -183,7 +184,8 @@ final class CheckedTransaction implements Transaction {
   private <T extends Message> void checkUnused(Table<T> table, T object) {
     String id = table.id(object);
     Stream<? extends Message> users = switch (object) {
-      case Secret _ -> Stream.concat(head.find(Index.SERVICE_BY_SECRET, id).stream(), head.find(Index.VOLUME_BY_SECRET, id).stream());
+      case Secret _ ->
+          Stream.concat(head.find(Index.SERVICE_BY_SECRET, id).stream(), head.find(Index.VOLUME_BY_SECRET, id).stream());
       case Config _ -> head.find(Index.SERVICE_BY_CONFIG, id).stream();
       case Network _ -> Stream.concat(head.find(Index.SERVICE_BY_NETWORK, id).stream(),
           head.find(Index.TASK_BY_NETWORK, id).stream().filter(task -> TaskStates.wanted(task) && !TaskStates.terminal(task)));

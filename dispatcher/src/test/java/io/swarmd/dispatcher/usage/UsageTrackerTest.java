@@ -5,22 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.CountedRequests;
 import io.swarmd.api.v1.ListUsageRequest;
 import io.swarmd.api.v1.ListUsageResponse;
 import io.swarmd.api.v1.ReportUsageRequest;
 import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.TaskCounters;
+import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.UsageOf;
 import io.swarmd.api.v1.UsagePoint;
 import io.swarmd.api.v1.UsageRates;
+import io.swarmd.api.v1.User;
 import io.swarmd.dispatcher.Samples;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.access.Policy;
 import io.swarmd.model.rollout.RequestCounts.Counts;
+import io.swarmd.store.Table;
 import io.swarmd.store.simulated.StoreFixture;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,6 +95,26 @@ class UsageTrackerTest {
 
   private static CountedRequests counted(int bad, int all) {
     return CountedRequests.newBuilder().setBad(bad).setAll(all).build();
+  }
+
+  @Test
+  void membersGetTheFiguresOfTheirOwnTasks() {
+    tryVersion(0);
+    Service.Builder web = store.get(Table.SERVICE, "web").toBuilder();
+    web.getSpecBuilder().getAnnotationsBuilder().setName("shop_web");
+    store.commit(web.build(), Policy.EXTENSION, new Policy(AccessPolicy.newBuilder()
+        .addTeams(Team.newBuilder().setName("shop").addStacks("shop").addMembers("alice")).build()).toResource(Optional.empty()));
+    report("n1", 0, counters("web1", 0, 5), counters("db1", 0, 7));
+    environment.runFor(Duration.ofSeconds(11));
+    Optional<User> alice = Optional.of(User.newBuilder().setName("alice").setWay(User.Way.SOCKET).build());
+    var ofNode = tracker.list(ListUsageRequest.newBuilder().setNodeId("n1").setTasks(true).setHistory(true).build(), alice);
+    var ofOthers = tracker.list(ListUsageRequest.newBuilder().setServiceId("db").setHistory(true).build(), alice);
+    var own = tracker.list(ListUsageRequest.newBuilder().setServiceId("web").setHistory(true).build(), alice);
+    environment.runDue();
+    assertThat(ofNode.resultNow().getTasksList()).extracting(UsageOf::getId).containsExactly("web1");
+    assertThat(ofNode.resultNow().getNodes(0).getUse().getMemoryBytes()).isEqualTo(5);
+    assertThat(ofOthers.resultNow()).isEqualTo(ListUsageResponse.getDefaultInstance());
+    assertThat(own.resultNow().getHistoryList()).isNotEmpty();
   }
 
   @Test

@@ -145,6 +145,14 @@ public final class VisibleFields {
   /** Labels whose values are commands or their environment. */
   private static final Pattern COMMAND_LABEL = Pattern.compile("(?is)ofelia\\..*\\.(command|environment)");
 
+  /** Errors of tasks, and copies of them. They may end with what a health check wrote. */
+  private static final Map<String, Set<String>> ERRORS = parse("""
+      Rollout.Trial failure
+      TaskStatus message err
+      UpdateStatus message
+      """);
+  private static final Pattern HEALTH_OUTPUT = Pattern.compile("(?s)(?<=unhealthy container).*");
+
   private static final Filter FOR_USERS = new Filter(VisibleFields::isForUsers, false);
   private static final Filter FOR_VIEWERS = new Filter(
       field -> isPublic(field) && !contains(NOT_FOR_VIEWERS, field) || contains(VIEWERS, field), true);
@@ -198,13 +206,13 @@ public final class VisibleFields {
   private static final class Filter {
 
     private final Predicate<FieldDescriptor> visible;
-    private final boolean hidesCommandLabels;
+    private final boolean hidesCommands;
     /** By message type, the fields that are hidden or contain hidden fields; most types have none and need no copy. */
     private final Map<Descriptor, List<FieldDescriptor>> hiding = new HashMap<>();
 
-    Filter(Predicate<FieldDescriptor> visible, boolean hidesCommandLabels) {
+    Filter(Predicate<FieldDescriptor> visible, boolean hidesCommands) {
       this.visible = visible;
-      this.hidesCommandLabels = hidesCommandLabels;
+      this.hidesCommands = hidesCommands;
       findHiding(WatchMessage.getDescriptor()); // contains every kind of stored object
       findHiding(ServiceVersions.getDescriptor());
       findHiding(ScheduledCommands.getDescriptor());
@@ -223,6 +231,8 @@ public final class VisibleFields {
       for (FieldDescriptor field : fields) {
         if (isHidden(field)) {
           shown.clearField(field);
+        } else if (mayHaveOutput(field)) {
+          shown.setField(field, HEALTH_OUTPUT.matcher((String) message.getField(field)).replaceFirst(""));
         } else if (field.isRepeated()) {
           shown.setField(field, ((List<?>) message.getField(field)).stream()
               .map(part -> mayHaveCommands(field) ? withoutCommand((Message) part) : apply((Message) part)).toList());
@@ -234,7 +244,11 @@ public final class VisibleFields {
     }
 
     private boolean mayHaveCommands(FieldDescriptor field) {
-      return hidesCommandLabels && field.isMapField() && field.getName().equals("labels");
+      return hidesCommands && field.isMapField() && field.getName().equals("labels");
+    }
+
+    private boolean mayHaveOutput(FieldDescriptor field) {
+      return hidesCommands && contains(ERRORS, field);
     }
 
     private static Message withoutCommand(Message label) {
@@ -257,7 +271,7 @@ public final class VisibleFields {
       if (found == null) {
         found = message.getFields().stream().filter(field -> isHidden(field)
             || field.getJavaType() == JavaType.MESSAGE && !findHiding(field.getMessageType()).isEmpty()
-            || mayHaveCommands(field)).toList();
+            || mayHaveCommands(field) || mayHaveOutput(field)).toList();
         hiding.put(message, found);
       }
       return found;

@@ -88,6 +88,17 @@ class VisibleFieldsTest {
   }
 
   @Test
+  void viewersGetNoOutputOfHealthChecks() {
+    Task.Builder task = Task.newBuilder();
+    task.getStatusBuilder().setErr("task: non-zero exit (137): dockerexec: unhealthy container: 1\n" + SECRET);
+    task.getSpecBuilder().getContainerBuilder().getHealthcheckBuilder().addTest(SECRET);
+    task.getLogDriverBuilder().setName("splunk").putOptions("token", SECRET);
+    assertThat(VisibleFields.of(task.build())).isEqualTo(task.build());
+    assertThat(VisibleFields.forViewers(task.build()).toString()).contains("(137): dockerexec: unhealthy container", "splunk")
+        .doesNotContain(SECRET, "options");
+  }
+
+  @Test
   void onlyStoredObjectsAreKnown() {
     assertThat(VisibleFields.of(Task.getDefaultInstance())).isEqualTo(Task.getDefaultInstance());
     assertThatThrownBy(() -> VisibleFields.of(StringValue.of("text"))).hasMessageContaining("StringValue");

@@ -9,6 +9,9 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.Volume;
+import io.swarmd.api.v1.Team;
+import io.swarmd.model.access.Policy;
+import io.swarmd.model.access.Rights;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
@@ -20,6 +23,7 @@ import io.swarmd.store.Interest;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.access.VisibleObjects;
 import io.swarmd.store.control.Reconciler;
 import java.time.Duration;
 import java.time.Instant;
@@ -182,12 +186,13 @@ public final class ChangedData extends Reconciler<ChangedData.Key> {
      * The id to use in place of this one.
      *
      * @param stack of the user: what is of the same stack is left alone, as a client is about to update it
+     * @param mayUse whether the user may have the object
      */
-    String present(String id, Optional<String> stack, StoreView view) {
+    String present(String id, Optional<String> stack, Predicate<Message> mayUse, StoreView view) {
       return former(id, view).filter(isStillToReplace)
           .flatMap(former -> view.byName(table, table.objectName(former)).stream().findFirst())
           .filter(present -> !stack.equals(Optional.of(Stack.of(annotations.apply(present)))))
-          .map(table::id).orElse(id);
+          .filter(mayUse).map(table::id).orElse(id);
     }
   }
 
@@ -199,25 +204,36 @@ public final class ChangedData extends Reconciler<ChangedData.Key> {
     /** The service with the present objects; empty when it stays as it is. */
     static Optional<Service> updated(Service service, StoreView view) {
       Optional<String> stack = Optional.of(Stack.of(service.getSpec().getAnnotations())).filter(name -> !name.isEmpty());
+      Predicate<Message> mayUse = usableBy(service.getSpec().getAnnotations(), view);
       ServiceSpec.Builder spec = service.getSpec().toBuilder();
       ContainerSpec.Builder container = spec.getTaskBuilder().getContainerBuilder();
       container.getSecretsBuilderList()
-          .forEach(secret -> secret.setSecretId(Kind.SECRET.present(secret.getSecretId(), stack, view)));
+          .forEach(secret -> secret.setSecretId(Kind.SECRET.present(secret.getSecretId(), stack, mayUse, view)));
       container.getConfigsBuilderList()
-          .forEach(config -> config.setConfigId(Kind.CONFIG.present(config.getConfigId(), stack, view)));
+          .forEach(config -> config.setConfigId(Kind.CONFIG.present(config.getConfigId(), stack, mayUse, view)));
       String credentials = container.getPrivileges().getCredentialSpec().getConfig();
       if (!credentials.isEmpty()) {
-        container.getPrivilegesBuilder().getCredentialSpecBuilder().setConfig(Kind.CONFIG.present(credentials, stack, view));
+        container.getPrivilegesBuilder().getCredentialSpecBuilder()
+            .setConfig(Kind.CONFIG.present(credentials, stack, mayUse, view));
       }
       return Optional.of(spec.build()).filter(changed -> !changed.equals(service.getSpec()))
           .map(changed -> SpecChange.byManagers(service, changed));
     }
 
+    /** What belongs to a team gets new data only of what the team owns or is allowed (teams sheet, 2.3). */
+    private static Predicate<Message> usableBy(Annotations user, StoreView view) {
+      Optional<Policy> policy = view.get(Table.RESOURCE, Policy.ID).map(Policy::of);
+      Optional<Team> team = policy.flatMap(rules -> rules.ownerOf(user));
+      return team.isEmpty() ? any -> true
+          : new VisibleObjects(view, new Rights(policy, false, false, false, List.of(team.get())))::sees;
+    }
+
     /** No client updates the secrets of volumes. */
     static Optional<Volume> updated(Volume volume, StoreView view) {
+      Predicate<Message> mayUse = usableBy(volume.getSpec().getAnnotations(), view);
       Volume.Builder changed = volume.toBuilder();
       changed.getSpecBuilder().getSecretsBuilderList()
-          .forEach(secret -> secret.setSecret(Kind.SECRET.present(secret.getSecret(), Optional.empty(), view)));
+          .forEach(secret -> secret.setSecret(Kind.SECRET.present(secret.getSecret(), Optional.empty(), mayUse, view)));
       return Optional.of(changed.build()).filter(after -> !after.equals(volume));
     }
   }

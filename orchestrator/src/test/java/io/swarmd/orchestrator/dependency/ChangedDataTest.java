@@ -13,11 +13,14 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeSecret;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.model.access.Policy;
 import io.swarmd.model.service.Stack;
 import io.swarmd.orchestrator.LoopRig;
 import io.swarmd.orchestrator.TestObjects;
 import io.swarmd.store.Table;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -90,6 +93,22 @@ class ChangedDataTest {
     assertThat(configOf("other")).isEqualTo("c2");
     assertThat(configOf("none")).isEqualTo("c2");
     assertThat(rig.service("none").getPreviousSpec().getTask().getContainer().getConfigs(0).getConfigId()).isEqualTo("c1");
+  }
+
+  @Test
+  void teamsGetNewDataOnlyOfWhatTheyMayUse() {
+    AccessPolicy.Builder policy = AccessPolicy.newBuilder();
+    policy.addTeamsBuilder().setName("shop").addStacks("shop").getAllowBuilder().addSecrets("key");
+    policy.addTeamsBuilder().setName("pay").addStacks("pay");
+    rig.given(Policy.EXTENSION, new Policy(policy.build()).toResource(Optional.empty()), config("c1", "conf", ""),
+        secret("s1", "key"), using(TestObjects.replicated("allowed", 1), "shop", "c1", "s1"),
+        using(TestObjects.replicated("no-more", 1), "pay", "c1", "s1"),
+        using(TestObjects.replicated("of-admins", 1), "", "c1", "s1")).start().settle();
+    changeSecret("s1", "s2");
+    rig.pass(Duration.ofSeconds(2));
+    assertThat(secretOf("allowed")).isEqualTo("s2");
+    assertThat(secretOf("of-admins")).isEqualTo("s2");
+    assertThat(secretOf("no-more")).isEqualTo("s1");
   }
 
   @Test

@@ -9,6 +9,8 @@ import io.swarmd.api.v1.ExplainTasksResponse;
 import io.swarmd.api.v1.PreviewDrainRequest;
 import io.swarmd.api.v1.PreviewDrainResponse;
 import io.swarmd.api.v1.WaitingGrpc;
+import io.swarmd.api.v1.WaitingTask;
+import io.swarmd.model.access.Rights;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -35,7 +37,7 @@ public final class WaitingService extends WaitingGrpc.WaitingImplBase {
       ConsistentReads.refuse(observer, Status.INVALID_ARGUMENT.withDescription(
           "task_ids: " + request.getTaskIdsCount() + " are too many: ask about " + MAX_TASKS + " tasks at a time"));
     } else {
-      reads.answer(observer, (view, rights) -> explain(view, new VisibleObjects(view, rights), request));
+      reads.answer(observer, (view, rights) -> explain(view, rights, request));
     }
   }
 
@@ -53,10 +55,24 @@ public final class WaitingService extends WaitingGrpc.WaitingImplBase {
     reads.answer(observer, (view, rights) -> DrainPreview.of(view, request.getNodeId()));
   }
 
-  private static ExplainTasksResponse explain(StoreView view, VisibleObjects visible, ExplainTasksRequest request) {
+  private static ExplainTasksResponse explain(StoreView view, Rights rights, ExplainTasksRequest request) {
+    VisibleObjects visible = new VisibleObjects(view, rights);
     WaitingReasons reasons = new WaitingReasons(view);
     return ExplainTasksResponse.newBuilder().addAllTasks(request.getTaskIdsList().stream()
         .map(id -> view.get(Table.TASK, id)).flatMap(Optional::stream).filter(visible::sees)
-        .map(reasons::of).flatMap(Optional::stream).toList()).build();
+        .map(reasons::of).flatMap(Optional::stream)
+        .map(task -> rights.seesAll() ? task : withoutOtherTasks(task)).toList()).build();
+  }
+
+  /** The task that holds a port of a node may be another team's. */
+  private static WaitingTask withoutOtherTasks(WaitingTask task) {
+    WaitingTask.Builder shown = task.toBuilder().setText(withoutHolder(task.getText()));
+    shown.getReasonsBuilderList().forEach(reason ->
+        reason.getNodesBuilderList().forEach(node -> node.setDetail(withoutHolder(node.getDetail()))));
+    return shown.build();
+  }
+
+  private static String withoutHolder(String text) {
+    return text.replaceAll("held by task \\w+", "held by another task");
   }
 }

@@ -2,14 +2,23 @@ package io.swarmd.scheduler.waiting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeStatus;
+import io.swarmd.api.PortConfig;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.ExplainTasksRequest;
 import io.swarmd.api.v1.ExplainTasksResponse;
+import io.swarmd.api.v1.Team;
+import io.swarmd.api.v1.User;
 import io.swarmd.api.v1.WaitingTask;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.access.Policy;
+import io.swarmd.proto.CallingUser;
 import io.swarmd.store.simulated.StoreFixture;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -69,6 +78,29 @@ class WaitingServiceTest {
     assertThat(answer.status.isOk()).isTrue();
     assertThat(answer.response.orElseThrow().getTasksList()).extracting(WaitingTask::getTaskId)
         .containsExactly("b", "a");
+  }
+
+  @Test
+  void membersLearnOnlyOfTheirOwnTasks() {
+    AccessPolicy policy =
+        AccessPolicy.newBuilder().addTeams(Team.newBuilder().setName("shop").addStacks("shop").addMembers("alice")).build();
+    Node.Builder node = Node.newBuilder().setId("n1");
+    node.getStatusBuilder().setState(NodeStatus.State.READY);
+    store.commit(Policy.EXTENSION, new Policy(policy).toResource(Optional.empty()), node.build());
+    for (String id : List.of("shop_waits", "pay_waits", "pay_runs")) {
+      Task.Builder task = Task.newBuilder().setId(id).setServiceId(id).setDesiredState(TaskState.RUNNING)
+          .setNodeId(id.endsWith("runs") ? "n1" : "");
+      task.getStatusBuilder().setState(id.endsWith("runs") ? TaskState.RUNNING : TaskState.PENDING);
+      task.getServiceAnnotationsBuilder().setName(id);
+      task.getEndpointBuilder().addPortsBuilder().setPublishedPort(80).setPublishMode(PortConfig.PublishMode.HOST);
+      store.commit(task.build());
+    }
+    List<Answer> answers = new ArrayList<>();
+    Context.current().withValue(CallingUser.KEY, User.newBuilder().setName("alice").setWay(User.Way.SOCKET).build())
+        .run(() -> answers.add(ask(List.of("shop_waits", "pay_waits"))));
+    doTheWork();
+    assertThat(answers.getFirst().response.orElseThrow().toString()).contains("shop_waits", "held by another task")
+        .doesNotContain("pay_");
   }
 
   @Test

@@ -147,7 +147,8 @@ public final class VisibleObjects implements StoreView {
     Any payload = resource.getPayload();
     try {
       Class<? extends Message> type = isHistory(resource) ? ServiceVersions.class : ScheduledCommands.class;
-      return payload.is(type) ? bare.toBuilder().setPayload(Any.pack(VisibleFields.forViewers(payload.unpack(type)))).build() : bare;
+      return payload.is(type)
+          ? bare.toBuilder().setPayload(Any.pack(VisibleFields.forViewers(payload.unpack(type)))).build() : bare;
     } catch (InvalidProtocolBufferException changedByAdmins) {
       return bare;
     }
