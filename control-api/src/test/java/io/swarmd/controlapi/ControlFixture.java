@@ -23,6 +23,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.access.AccessCheck;
+import io.swarmd.controlapi.access.AccessService;
 import io.swarmd.controlapi.watch.WatchService;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.proto.CallingUser;
@@ -54,6 +55,7 @@ final class ControlFixture implements AutoCloseable {
     try {
       server = InProcessServerBuilder.forName(name).directExecutor()
           .addService(new ControlService(environment, store.store(), managers, Runnable::run, externals))
+          .addService(new AccessService(environment, store.store(), managers, Runnable::run))
           .addService(new WatchService(environment, store.store()))
           .addService(streams.logs()).addService(streams.connections())
           .intercept(new AccessCheck(environment, store.store(), (who, method, why) -> refusals.add(why)))

@@ -29,7 +29,6 @@ import io.swarmd.api.NodeDescription;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeSpec;
 import io.swarmd.api.RemoveNodeRequest;
-import io.swarmd.api.RemoveResourceRequest;
 import io.swarmd.api.RemoveSecretRequest;
 import io.swarmd.api.RemoveServiceRequest;
 import io.swarmd.api.RemoveTaskRequest;
@@ -48,7 +47,9 @@ import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.WatchGrpc;
 import io.swarmd.api.WatchMessage;
 import io.swarmd.api.WatchRequest;
+import io.swarmd.api.v1.AccessGrpc;
 import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.ApplyPolicyRequest;
 import io.swarmd.api.v1.CommandEnd;
 import io.swarmd.api.v1.DriverCall;
 import io.swarmd.api.v1.EngineAccess;
@@ -352,8 +353,6 @@ class TeamCallsTest {
     refused("history of a service", () -> write.apply("alice", control.store.get(Table.RESOURCE, shop.getId())));
     refused("may not change resource",
         () -> write.apply("alice", new SlotHome(shop.getId(), 1, "m1", "m1").resource(Optional.empty())));
-    assertThatThrownBy(() -> write.apply("val", control.store.get(Table.RESOURCE, Policy.ID)))
-        .hasMessageStartingWith("NOT_FOUND");
     Resource forgotten = home.forgotten().resource(Optional.empty());
     assertThatThrownBy(() -> write.apply("bob", forgotten)).hasMessageStartingWith("NOT_FOUND");
     write.apply("alice", forgotten);
@@ -515,7 +514,8 @@ class TeamCallsTest {
     apply();
     refused("may not call", () -> services("erin"));
     control.user = User.newBuilder().setName("root").setWay(User.Way.SOCKET).setOwnsMachine(true).build();
-    control.call(stub -> stub.removeResource(RemoveResourceRequest.newBuilder().setResourceId(Policy.ID).build()));
+    control.call(stub -> AccessGrpc.newFutureStub(control.channel).applyPolicy(
+        ApplyPolicyRequest.newBuilder().setPolicy(policy.addAdmins("erin")).build()));
     assertThat(services("erin")).hasSize(2);
   }
 }
