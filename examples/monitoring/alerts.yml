@@ -70,6 +70,11 @@ groups:
         annotations:
           summary: The leader changes again and again, or managers lose touch with each other.
 
+      - alert: SwarmAuditFails
+        expr: swarm_audit_failing == 1 or increase(swarm_audit_entries_lost_total[10m]) > 0
+        annotations:
+          summary: "The audit log of {{ $labels.instance }} does not reach its {{ $labels.output }}: its log says why."
+
       - alert: SwarmLeaderFails
         expr: sum by (loop) (rate(swarm_control_loop_restarts_total[10m])) > 0.01
         for: 10m

@@ -129,6 +129,11 @@ public final class RaftLog implements AutoCloseable {
     return group;
   }
 
+  /** The task runs before applied entries are stored as state, after which a restart does not apply them again. It may block. */
+  public void beforeStoring(Runnable task) {
+    replicated.beforeStoring(task);
+  }
+
   /** The consumer receives the duration of each snapshot. */
   public void timeSnapshots(Consumer<Duration> took) {
     snapshots.time(took);

@@ -53,6 +53,10 @@ final class RatisLog implements ReplicatedLog {
     }
   }
 
+  void beforeStoring(Runnable task) {
+    keeper.beforeWriting(task);
+  }
+
   /** Checks whether leadership was won or lost; on the watch loop. */
   void look() {
     Leadership started = leadership;

@@ -1,6 +1,7 @@
 package io.swarmd.swarmctl;
 
 import io.swarmd.swarmctl.access.AccessCommands;
+import io.swarmd.swarmctl.audit.AuditCommand;
 import io.swarmd.swarmctl.cluster.ClusterCommands;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Catalogue;
@@ -83,7 +84,7 @@ public final class SwarmctlMain {
         Section.of("What runs", ServiceCommands.group(), StackCommands.group(), TaskCommands.group(), PortForward.command()),
         Section.of("What it is given", DependencyCommands.configs(), ImageCommands.group(), NetworkCommands.group(),
             RegistryCommands.group(), DependencyCommands.secrets(), VolumeCommands.group()),
-        Section.of("The swarm itself", AccessCommands.group(),
+        Section.of("The swarm itself", AccessCommands.group(), AuditCommand.command(),
             ClusterCommands.group(), NodeCommands.group(), HealthCommand.command(),
             WatchCommand.command()),
         Section.of("Objects of programs around it", ExtensionCommands.group(), DependencyCommands.resources()),

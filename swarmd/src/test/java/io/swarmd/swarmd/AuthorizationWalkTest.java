@@ -91,6 +91,8 @@ class AuthorizationWalkTest {
       Map.entry("swarmd.v1.Images/Read", Access.WORKERS_TOO),
       Map.entry("swarmd.v1.Farewell", Access.WORKERS_TOO),
       Map.entry("swarmd.v1.Access", Access.MANAGERS),
+      Map.entry("swarmd.v1.Audit", Access.MANAGERS),
+      Map.entry("swarmd.v1.AuditReports", Access.MANAGERS),
       Map.entry("swarmd.v1.Waiting", Access.MANAGERS),
       Map.entry("swarmd.v1.Login", Access.MANAGERS),
       Map.entry("swarmd.v1.Capacity", Access.MANAGERS),

@@ -40,6 +40,7 @@ public enum LeastRole {
       VIEWER swarmd.v1.Waiting PreviewDrain
       ANY_ROLE swarmd.v1.Capacity ListNodeCapacities
       ANY_ROLE swarmd.v1.Usage ListUsage
+      MEMBER swarmd.v1.Audit ReadAudit
       ANYBODY swarmd.v1.Access GetRights
       """);
 

@@ -1,5 +1,6 @@
 package io.swarmd.controlapi.call;
 
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -94,7 +95,9 @@ public final class Calls {
       Function<StoreView, CompletableFuture<Function<Transaction, R>>> rule = prepare.get();
       if (store.leading().isPresent()) {
         Optional<User> user = CallingUser.current();
-        return rule.apply(policy.visibleTo(user, store.view())).thenCompose(closure -> written(checked(closure, user)));
+        Context call = Context.current();
+        return rule.apply(policy.visibleTo(user, store.view()))
+            .thenCompose(closure -> written(Author.sign(call, checked(closure, user))));
       }
       // A newly elected leader that is not ready yet also gets calls, and may not know all objects.
       return written(transaction -> {

@@ -29,6 +29,7 @@ import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Subscription;
 import io.swarmd.store.Table;
+import io.swarmd.store.access.AuditNote;
 import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.access.VisibleObjects;
 import java.util.ArrayDeque;
@@ -195,6 +196,9 @@ final class ClientWatch implements Subscription.Watcher {
 
     /** A secret or config that a newer one replaced is gone for watchers, as it is for lists; its end is no event any more. */
     private static <T extends Message> Stream<Change<?>> shown(Change<T> change) {
+      if (AuditNote.isPart(change)) {
+        return Stream.empty();
+      }
       if (!change.table().isFormer(change.object())) {
         return Stream.of(change);
       }

@@ -46,6 +46,7 @@ public final class StateKeeper implements AutoCloseable {
   /** Used by the writing thread only, except for the flag that starts it. */
   private final Reencryption reencryption = new Reencryption();
   private boolean reencryptAll;
+  private volatile Runnable beforeWriting = () -> {};
 
   /**
    * Opens the state on disk, or the newest snapshot when that is ahead (a snapshot was installed, and the process ended before it
@@ -120,6 +121,11 @@ public final class StateKeeper implements AutoCloseable {
   /** The index of the newest snapshot; -1 when there is none. */
   public long snapshotIndex() {
     return snapshots.latestIndex();
+  }
+
+  /** The task runs on the writing thread before each batch. What is not written is applied again at the next start. */
+  public void beforeWriting(Runnable task) {
+    beforeWriting = task;
   }
 
   /** Starts the writing thread. */
@@ -216,6 +222,7 @@ public final class StateKeeper implements AutoCloseable {
 
   private void write(List<AppliedEntry> steps) throws IOException {
     Position position = steps.getLast().position();
+    beforeWriting.run();
     database.write(AppliedEntry.lastChanges(steps), position);
     long bytes = AppliedEntry.bytes(steps);
     synchronized (this) {

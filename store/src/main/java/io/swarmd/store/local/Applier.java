@@ -37,9 +37,11 @@ final class Applier implements ReplicatedLog.Listener {
   private final Feed feed;
   private final Interner interner;
   private final Listener listener;
+  private final CommitListener commits;
   private volatile ReplicatedState state = ReplicatedState.EMPTY;
 
-  Applier(Feed feed, Interner interner, Listener listener) {
+  Applier(Feed feed, Interner interner, Listener listener, CommitListener commits) {
+    this.commits = commits;
     this.feed = feed;
     this.interner = interner;
     this.listener = listener;
@@ -54,6 +56,7 @@ final class Applier implements ReplicatedLog.Listener {
     List<Message> shared = new ArrayList<>();
     objects.forEach(stored -> shared.add(interner.share(stored.object())));
     state = new ReplicatedState(StoreState.load(version, shared), digest);
+    commits.installed(state.objects());
     feed.reset(state.objects());
     listener.stateChanged();
   }
@@ -66,6 +69,7 @@ final class Applier implements ReplicatedLog.Listener {
         adoptable ? state.adopt(own.after(), own.entry().transactions()) : state.apply(bytes, interner);
     state = step.after();
     if (!step.skipped()) {
+      step.transactions().forEach(commits::committed);
       feed.publish(state.objects(), step.transactions(), () -> notifyWriters(own));
       if (!adoptable) {
         listener.stateChanged();

@@ -60,7 +60,8 @@ public final class LocalStore implements Store, AutoCloseable {
   /** Why the log accepts no more entries, such as a full disk; empty while it works. */
   private volatile Optional<String> failure = Optional.empty();
 
-  private LocalStore(Environment environment, ReplicatedLog replicated, Metrics metrics, StoreLimits limits) {
+  private LocalStore(Environment environment, ReplicatedLog replicated, Metrics metrics, StoreLimits limits,
+      CommitListener commits) {
     this.environment = environment;
     this.metrics = metrics;
     this.replicated = replicated;
@@ -68,7 +69,7 @@ public final class LocalStore implements Store, AutoCloseable {
     this.loop = environment.newLoop("store");
     this.replies = environment.newLoop("store-replies");
     this.feed = new Feed(StoreState.EMPTY, limits.watcherChanges(), limits.historyBytes());
-    this.applier = new Applier(feed, new Interner(), new FromLog());
+    this.applier = new Applier(feed, new Interner(), new FromLog(), commits);
     EntryAppender proposer = new EntryAppender(replicated, this::settleLater);
     this.activation = new LeadershipActivation(new Barrier(loop, proposer::barrier), this::lead);
     HeadRunner runner = new HeadRunner(environment, queue, limits, metrics);
@@ -83,7 +84,13 @@ public final class LocalStore implements Store, AutoCloseable {
 
   /** As above, with other limits. */
   public static LocalStore start(Environment environment, ReplicatedLog log, Metrics metrics, StoreLimits limits) {
-    LocalStore store = new LocalStore(environment, log, metrics, limits);
+    return start(environment, log, metrics, limits, CommitListener.NONE);
+  }
+
+  /** As above, with a listener for all that is applied. */
+  public static LocalStore start(Environment environment, ReplicatedLog log, Metrics metrics, StoreLimits limits,
+      CommitListener commits) {
+    LocalStore store = new LocalStore(environment, log, metrics, limits, commits);
     log.start(store.applier);
     return store;
   }

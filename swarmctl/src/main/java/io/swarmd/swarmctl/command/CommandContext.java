@@ -7,6 +7,7 @@ import io.swarmd.api.HealthGrpc;
 import io.swarmd.api.LogsGrpc;
 import io.swarmd.api.WatchGrpc;
 import io.swarmd.api.v1.AccessGrpc;
+import io.swarmd.api.v1.AuditGrpc;
 import io.swarmd.api.v1.BackupGrpc;
 import io.swarmd.api.v1.CapacityGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
@@ -58,6 +59,10 @@ public record CommandContext(InputStream in, PrintStream out, PrintStream err, F
 
   AccessGrpc.AccessBlockingStub access(String socket) {
     return AccessGrpc.newBlockingStub(connect.apply(socket));
+  }
+
+  AuditGrpc.AuditBlockingStub audit(String socket) {
+    return AuditGrpc.newBlockingStub(connect.apply(socket)).withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 
   BackupGrpc.BackupBlockingStub backup(String socket) {

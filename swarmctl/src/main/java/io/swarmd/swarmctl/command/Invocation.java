@@ -8,6 +8,7 @@ import io.swarmd.api.HealthGrpc;
 import io.swarmd.api.LogsGrpc;
 import io.swarmd.api.WatchGrpc;
 import io.swarmd.api.v1.AccessGrpc;
+import io.swarmd.api.v1.AuditGrpc;
 import io.swarmd.api.v1.BackupGrpc;
 import io.swarmd.api.v1.CapacityGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
@@ -85,6 +86,11 @@ public final class Invocation {
   /** The access policy; only managers of swarmd have this service. */
   public AccessGrpc.AccessBlockingStub access() {
     return session.access(socket);
+  }
+
+  /** Reads the audit log; only managers of swarmd have this service. */
+  public AuditGrpc.AuditBlockingStub audit() {
+    return session.audit(socket);
   }
 
   /** Creates backups; only managers of swarmd have this service. */

@@ -6,17 +6,10 @@ import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Output;
 import io.swarmd.swarmctl.command.UsageException;
-import io.swarmd.swarmctl.text.Durations;
-import java.math.BigDecimal;
+import io.swarmd.swarmctl.text.Moments;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** The flags of both log commands, as docker has them (control sheet, 18.2). */
 final class ReadingOptions {
@@ -35,12 +28,6 @@ final class ReadingOptions {
       Flag.text(Output.FORMAT.name(), "table", "how to show it: table, or json for one object on each line");
   static final List<Flag> ALL =
       List.of(FOLLOW, TAIL, SINCE, TIMESTAMPS, DETAILS, RAW, TASK_IDS, NO_TASK_IDS, NO_TRUNC, FORMAT);
-
-  /** Formats of times that Docker Engine accepts; everything after the date is optional. */
-  private static final List<Function<String, Instant>> TIMES = List.of(
-      text -> OffsetDateTime.parse(text).toInstant(),
-      text -> LocalDateTime.parse(text).toInstant(ZoneOffset.UTC),
-      text -> LocalDate.parse(text).atStartOfDay().toInstant(ZoneOffset.UTC));
 
   private ReadingOptions() {}
 
@@ -74,29 +61,8 @@ final class ReadingOptions {
     if (text.isEmpty()) {
       return Optional.empty();
     }
-    Optional<Instant> ago = Durations.parse(text).filter(span -> !text.equals("0")).map(in.now()::minus);
-    return Optional.of(ago.or(() -> seconds(text)).or(() -> time(text)).orElseThrow(
+    return Optional.of(Moments.parse(text, in.now()).orElseThrow(
         () -> wrong(SINCE, text, "must be a time like 2026-11-21T03:12:00Z, seconds since 1970, or a span like 42m")));
-  }
-
-  private static Optional<Instant> seconds(String text) {
-    if (!text.matches("[0-9]{1,11}(\\.[0-9]{1,9})?")) {
-      return Optional.empty();
-    }
-    BigDecimal seconds = new BigDecimal(text);
-    return Optional.of(Instant.ofEpochSecond(
-        seconds.longValue(), seconds.remainder(BigDecimal.ONE).movePointRight(9).longValue()));
-  }
-
-  private static Optional<Instant> time(String text) {
-    for (Function<String, Instant> reader : TIMES) {
-      try {
-        return Optional.of(reader.apply(text));
-      } catch (DateTimeParseException another) {
-        continue;
-      }
-    }
-    return Optional.empty();
   }
 
   private static UsageException wrong(Flag flag, String value, String fault) {

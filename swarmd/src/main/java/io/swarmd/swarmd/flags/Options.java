@@ -125,6 +125,9 @@ public final class Options {
   @Mixin
   public WebOptions web = new WebOptions();
 
+  @Mixin
+  public AuditOptions audit = new AuditOptions();
+
   @Option(names = "--listen-metrics", paramLabel = "HOST:PORT", description = "Address of the Prometheus endpoint")
   public String listenMetrics = "";
 
@@ -213,6 +216,7 @@ public final class Options {
     engineApi.check(engineAddress());
     web.check(engineApi);
     availability();
+    audit.syslog(hostname);
     LogLevel.parse(logLevel);
   }
 

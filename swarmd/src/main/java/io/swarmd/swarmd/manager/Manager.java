@@ -35,6 +35,7 @@ import io.swarmd.identity.transport.RemoteApi;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Metrics;
+import io.swarmd.proto.AuditReporter;
 import io.swarmd.raftstore.RaftLog;
 import io.swarmd.raftstore.RaftSettings;
 import io.swarmd.store.Store;
@@ -42,6 +43,11 @@ import io.swarmd.store.Table;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.group.ManagerGroup.Member;
 import io.swarmd.store.local.LocalStore;
+import io.swarmd.store.local.StoreLimits;
+import io.swarmd.swarmd.audit.AuditLog;
+import io.swarmd.swarmd.audit.AuditService;
+import io.swarmd.swarmd.audit.AuditedCalls;
+import io.swarmd.swarmd.audit.ReportService;
 import io.swarmd.swarmd.failure.CleanupStack;
 import io.swarmd.swarmd.failure.FailureMessage;
 import io.swarmd.swarmd.flags.ListenAddress;
@@ -86,6 +92,9 @@ public final class Manager implements AutoCloseable {
 
   private final Environment environment;
   private final OwnedLoops loops;
+  private final AuditLog audit;
+  private final List<BindableService> auditServices;
+  private final ServerInterceptor audited;
   private final RaftLog raft;
   private final LocalStore store;
   private final ManagerParts parts;
@@ -108,16 +117,21 @@ public final class Manager implements AutoCloseable {
       this.environment = environment;
       loops = undo.keep(new OwnedLoops(environment));
       links = undo.keep(new ManagerChannels(identity, environment.newLoop("manager-links")));
+      audit = undo.keep(new AuditLog(environment, metrics, settings.directory().path().resolve("audit"), settings.syslog()));
       raft = undo.keep(RaftLog.open(raftSettings(settings, self), ManagerData.in(settings.directory()).raft(),
           (nodeId, address) -> NodeChannels.toNode(identity, nodeId, address).build(),
           settings.keys(), environment));
-      store = undo.keep(LocalStore.start(environment, new WatchedLog(raft.log(), settings.failed()), metrics));
+      raft.beforeStoring(audit::sync);
+      store = undo.keep(
+          LocalStore.start(environment, new WatchedLog(raft.log(), settings.failed()), metrics, StoreLimits.DEFAULT, audit));
       raft.timeSnapshots(took -> metrics.time("swarm_raft_snapshot_latency_seconds", took));
       raft.group().onChange(() -> links.keepOnly(raft.group().members()));
       parts = undo.keep(new ManagerParts(environment, loops, metrics, store, raft.group(),
           raft.log()::readBarrier, settings.self()));
       connections = undo.keep(
           new ConnectionParts(environment, loops, store, raft.group(), settings.controlSocket()));
+      auditServices = List.of(new AuditService(store, audit), new ReportService(loops, store));
+      audited = new AuditedCalls(store, AuditReporter.to(connections.leader));
       engines = undo.keep(new EngineGossip(environment, store, parts.networks(),
           GossipMembers.ofManager(environment, settings.remote(), settings.advertised())).start());
       new LockWatch(loops.newLoop("key-lock"), store, settings.directory().certificates(), () -> {
@@ -168,10 +182,10 @@ public final class Manager implements AutoCloseable {
     NettyServerBuilder builder = RemoteApi.builder(
         ListenAddress.socketAddress(settings.remote()), settings.identity(), gate);
     ServerInterceptor proxy = new LeaderProxy(Port.REMOTE, loops, store, raft.group(), links);
-    Stream.of(parts.services(), parts.remoteServices(), connections.services(),
+    Stream.of(parts.services(), parts.remoteServices(), connections.services(), auditServices,
             List.of(remoteHealth, new ReplicaService(store::replicated, store::leading))).flatMap(List::stream)
         .forEach(service -> builder.addService(
-            ReadableRequests.of(ServerInterceptors.intercept(service, parts.access(), proxy))));
+            ReadableRequests.of(ServerInterceptors.intercept(service, parts.access(), proxy, audited))));
     raft.services().forEach(service -> builder.addService(ServerInterceptors.intercept(service, parts.access())));
     try {
       return builder.build().start();
@@ -183,13 +197,13 @@ public final class Manager implements AutoCloseable {
 
   private List<BindableService> localServices() {
     ServerInterceptor proxy = new LeaderProxy(Port.CONTROL_SOCKET, loops, store, raft.group(), links);
-    return Stream.of(parts.services(), connections.services(),
+    return Stream.of(parts.services(), connections.services(), auditServices,
             List.of(localHealth, new ReplicaService(store::replicated, store::leading))).flatMap(List::stream)
         .<BindableService>map(service -> behind(proxy, service)).toList();
   }
 
   private BindableService behind(ServerInterceptor proxy, BindableService service) {
-    ServerServiceDefinition intercepted = ServerInterceptors.intercept(service, parts.access(), proxy);
+    ServerServiceDefinition intercepted = ServerInterceptors.intercept(service, parts.access(), proxy, audited);
     return () -> intercepted;
   }
 
@@ -297,6 +311,7 @@ public final class Manager implements AutoCloseable {
       log.warn("the replicated log does not close: {}", failed.getMessage());
     }
     store.close();
+    audit.close();
   }
 
   /** The parts of a manager that connect users to processes in tasks. */

@@ -3,6 +3,7 @@ package io.swarmd.swarmd.manager;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.swarmd.agent.exec.MachineDescription;
 import io.swarmd.api.HealthCheckRequest;
 import io.swarmd.api.HealthGrpc;
 import io.swarmd.ca.bootstrap.ClusterSettings;
@@ -60,7 +61,8 @@ public record ManagerLauncher(Environment environment, Metrics metrics, Options 
     new DuplicateMemberCheck(identity).refuse(new ManagerListFile(directory.managerList()).read(), advertised.toString());
     Manager manager = Manager.start(environment, metrics, new ManagerSettings(directory, identity, start.keys(),
         remote, advertised, Path.of(options.listenControlApi), start.logStart(), cluster,
-        options.availability(), options.allocation.settings(), Duration.ofDays(options.recovery.lateRenewal), onLocked, failed));
+        options.availability(), options.allocation.settings(), Duration.ofDays(options.recovery.lateRenewal), onLocked, failed,
+        options.audit.syslog(options.hostname.isEmpty() ? MachineDescription.hostname() : options.hostname)));
     alone.set(false);
     AdvertisedAddress address = AdvertisedAddress.keep(environment, identity, manager.group(), advertised.toString());
     return new Launched(manager, start.joinGroup(manager.group(), advertised.toString(), environment), address);

@@ -8,8 +8,10 @@ import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.raftstore.RaftSettings;
 import io.swarmd.raftstore.sealing.LiveKeyRing;
+import io.swarmd.swarmd.audit.SyslogAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -23,11 +25,21 @@ import java.util.function.Consumer;
  * @param lateRenewal how long after the expiry of its certificate a worker may still renew it
  * @param onLocked called when the node's key, unencrypted until then, was locked
  * @param failed called when the replicated log can no longer be used
+ * @param syslog where the audit log is sent too
  */
 public record ManagerSettings(StateDirectory directory, NodeIdentity identity, LiveKeyRing keys, HostAndPort remote,
     HostAndPort advertised, Path controlSocket, RaftSettings.Start start, ClusterSettings cluster,
     NodeSpec.Availability availability, AllocatorSettings allocation, Duration lateRenewal, Runnable onLocked,
-    Consumer<Throwable> failed) {
+    Consumer<Throwable> failed, Optional<SyslogAddress> syslog) {
+
+  /** Without syslog. */
+  public ManagerSettings(StateDirectory directory, NodeIdentity identity, LiveKeyRing keys, HostAndPort remote,
+      HostAndPort advertised, Path controlSocket, RaftSettings.Start start, ClusterSettings cluster,
+      NodeSpec.Availability availability, AllocatorSettings allocation, Duration lateRenewal, Runnable onLocked,
+      Consumer<Throwable> failed) {
+    this(directory, identity, keys, remote, advertised, controlSocket, start, cluster, availability, allocation, lateRenewal,
+        onLocked, failed, Optional.empty());
+  }
 
   ManagerParts.Self self() {
     return new ManagerParts.Self(identity, advertised, allocation, lateRenewal);

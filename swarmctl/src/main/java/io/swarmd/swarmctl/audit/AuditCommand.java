@@ -1,0 +1,63 @@
+package io.swarmd.swarmctl.audit;
+
+import io.swarmd.api.v1.AuditLine;
+import io.swarmd.api.v1.ReadAuditRequest;
+import io.swarmd.model.text.VisibleText;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.swarmctl.command.ArgumentRule;
+import io.swarmd.swarmctl.command.Command;
+import io.swarmd.swarmctl.command.Flag;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.text.Moments;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+
+/** {@code audit}: prints who changed what, the oldest first. */
+public final class AuditCommand {
+
+  private static final Flag USER = Flag.text("--user", "show only what this user did");
+  private static final Flag STACK = Flag.text("--stack", "show only what was done to this stack");
+  private static final Flag SINCE =
+      Flag.text("--since", "show only what was done since a time (2026-11-21T03:12:00Z) or for a span (42m, 7d)");
+  private static final Flag FORMAT =
+      Flag.text("--format", "table", "how to show it: table, or json for one object on each line").oneOf("table", "json");
+
+  private AuditCommand() {}
+
+  public static Command command() {
+    return Command.of("audit", "Show who changed what, and who was refused", "",
+        ArgumentRule.none("audit command takes no arguments"), List.of(USER, STACK, SINCE, FORMAT), AuditCommand::show);
+  }
+
+  private static void show(Invocation in) {
+    String form = in.text(FORMAT.name());
+    if (!List.of("", "table", "json").contains(form)) {
+      throw FORMAT.refusal(form, "must be table or json");
+    }
+    ReadAuditRequest.Builder request =
+        ReadAuditRequest.newBuilder().setUser(in.text(USER.name())).setStack(in.text(STACK.name()));
+    since(in).ifPresent(moment -> request.setSince(WireTime.timestamp(moment)));
+    in.audit().readAudit(request.build()).forEachRemaining(part -> {
+      for (AuditLine line : part.getLinesList()) {
+        in.out().println(VisibleText.value(form.equals("json") ? line.getJson()
+            : WireTime.instant(line.getAt()).truncatedTo(ChronoUnit.SECONDS) + " " + line.getText()));
+      }
+      in.out().flush();
+    });
+  }
+
+  private static Optional<Instant> since(Invocation in) {
+    String text = in.text(SINCE.name());
+    if (text.isEmpty()) {
+      return Optional.empty();
+    }
+    if (text.matches("[0-9]{1,5}d")) {
+      return Optional.of(in.now().minus(Duration.ofDays(Integer.parseInt(text, 0, text.length() - 1, 10))));
+    }
+    return Optional.of(Moments.parse(text, in.now()).orElseThrow(
+        () -> SINCE.refusal(text, "must be a time like 2026-11-21T03:12:00Z, seconds since 1970, or a span like 42m or 7d")));
+  }
+}

@@ -1,0 +1,2 @@
+/** The command that shows the audit log. */
+package io.swarmd.swarmctl.audit;

@@ -1,0 +1,184 @@
+package io.swarmd.swarmd.audit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The files of the audit log, one for each day in UTC (teams sheet, 8.4). For one thread, except {@link #since}. */
+final class AuditFiles {
+
+  static final int KEPT_DAYS = 400;
+  static final long KEPT_BYTES = 1L << 30;
+
+  /** Longer than any line. */
+  private static final int TAIL_BYTES = 2 << 20;
+  private static final String SUFFIX = ".jsonl";
+
+  private final Path directory;
+  private final long keptBytes;
+  /** How the files ended that an earlier process wrote; empty once a file has got a new line. */
+  private final Map<Path, Optional<End>> ends = new HashMap<>();
+  private final Set<Path> unsynced = new HashSet<>();
+  private Path lastWritten;
+  private long bytes;
+
+  /** The last transaction in a file, with the number of its lines that were not met again yet, and the latest time. */
+  private record End(long version, Instant at, long lines, Instant latest) {}
+
+  AuditFiles(Path directory, long keptBytes) {
+    this.directory = directory;
+    this.keptBytes = keptBytes;
+  }
+
+  Path fileOf(Instant at) {
+    return directory.resolve(LocalDate.ofInstant(at, ZoneOffset.UTC) + SUFFIX);
+  }
+
+  /**
+   * Whether an earlier process wrote this line, as a manager that starts applies the end of its log again. Ask once for each
+   * line, in order. The time counts too, because versions begin again in a restored or another swarm.
+   */
+  boolean has(Line line) throws IOException {
+    Path file = fileOf(line.at());
+    if (!ends.containsKey(file)) {
+      ends.put(file, endOf(file));
+    }
+    End end = ends.get(file).orElse(null);
+    if (end == null || line.isGap()) {
+      return false;
+    }
+    if (line.version() == end.version() && line.at().equals(end.at()) && end.lines() > 0) {
+      ends.put(file, Optional.of(new End(end.version(), end.at(), end.lines() - 1, end.latest())));
+      return true;
+    }
+    if (line.version() < end.version() && !line.at().isAfter(end.latest())) {
+      return true;
+    }
+    ends.put(file, Optional.empty());
+    return false;
+  }
+
+  /** Also cuts off a line that a crash left unfinished. */
+  private static Optional<End> endOf(Path file) throws IOException {
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    try (FileChannel channel = FileChannel.open(file, READ, WRITE)) {
+      long from = Math.max(0, channel.size() - TAIL_BYTES);
+      byte[] tail = Channels.newInputStream(channel.position(from)).readNBytes(TAIL_BYTES);
+      int whole = tail.length;
+      while (whole > 0 && tail[whole - 1] != '\n') {
+        whole--;
+      }
+      channel.truncate(from + whole);
+      List<Line> lines = new String(tail, 0, whole, UTF_8).lines().flatMap(json -> Line.parse(json).stream())
+          .filter(line -> !line.isGap()).toList();
+      return lines.stream().map(Line::at).max(Instant::compareTo).map(latest -> {
+        Line last = lines.getLast();
+        return new End(last.version(), last.at(),
+            lines.stream().filter(line -> line.version() == last.version() && line.at().equals(last.at())).count(), latest);
+      });
+    }
+  }
+
+  /** Appends lines of one day: all or none. */
+  void append(List<Line> lines) throws IOException {
+    Instant at = lines.getFirst().at();
+    Path file = fileOf(at);
+    ByteBuffer text = UTF_8.encode(lines.stream().map(Line::json).collect(Collectors.joining("\n", "", "\n")));
+    if (!Files.isDirectory(directory)) {
+      Files.createDirectory(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+    if (!file.equals(lastWritten) || bytes + text.remaining() > keptBytes) {
+      makeRoom(file, at, text.remaining());
+      lastWritten = file;
+    }
+    try (FileChannel channel = FileChannel.open(file, Set.of(CREATE, WRITE),
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+      long size = channel.size();
+      try {
+        channel.position(size);
+        while (text.hasRemaining()) {
+          channel.write(text);
+        }
+      } catch (IOException failed) {
+        channel.truncate(size);
+        throw failed;
+      }
+    }
+    bytes += text.limit();
+    unsynced.add(file);
+  }
+
+  /** Removes the oldest days, but never the one that is written. */
+  private void makeRoom(Path current, Instant at, long needed) throws IOException {
+    Path oldestKept = directory.resolve(LocalDate.ofInstant(at, ZoneOffset.UTC).minusDays(KEPT_DAYS) + SUFFIX);
+    List<Path> files = since(Instant.EPOCH);
+    bytes = 0;
+    for (Path file : files) {
+      bytes += Files.size(file);
+    }
+    for (Path file : files) {
+      if (!file.equals(current) && (file.compareTo(oldestKept) < 0 || bytes + needed > keptBytes)) {
+        bytes -= Files.size(file);
+        Files.delete(file);
+        ends.remove(file);
+      }
+    }
+    if (bytes + needed > keptBytes) {
+      throw new IOException(current.getFileName() + " alone has reached the limit of " + keptBytes + " bytes");
+    }
+  }
+
+  void sync() throws IOException {
+    List<Path> files = unsynced.stream().filter(Files::exists).toList();
+    unsynced.clear();
+    for (Path file : files) {
+      try (FileChannel channel = FileChannel.open(file, WRITE)) {
+        channel.force(false);
+      }
+    }
+  }
+
+  /** The files that may have lines of this time or later, the oldest first. */
+  List<Path> since(Instant at) throws IOException {
+    Path first = fileOf(at);
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.filter(file -> file.getFileName().toString().matches("\\d{4}-\\d\\d-\\d\\d\\.jsonl"))
+          .filter(file -> file.compareTo(first) >= 0).sorted().toList();
+    } catch (NoSuchFileException neverAudited) {
+      return List.of();
+    }
+  }
+
+  /** An empty file, which a full disk usually still takes. It is there while lost lines have no line that says so. */
+  Path incompleteMark() {
+    return directory.resolve("incomplete");
+  }
+
+  @Override
+  public String toString() {
+    return directory.toString();
+  }
+}

@@ -1,0 +1,245 @@
+package io.swarmd.swarmd.audit;
+
+import io.swarmd.loop.Environment;
+import io.swarmd.loop.EventLoop;
+import io.swarmd.loop.Metrics;
+import io.swarmd.store.ChangeSet;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.access.AuditNote;
+import io.swarmd.store.local.CommitListener;
+import io.swarmd.swarmd.failure.FailureMessage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This manager's audit log. The log's thread queues the transactions that have lines, and a loop of its own writes them. Without
+ * a policy that loop is never woken.
+ */
+public final class AuditLog implements CommitListener, AutoCloseable {
+
+  static final String FAILING = "swarm_audit_failing";
+  static final String LOST = "swarm_audit_entries_lost_total";
+  static final int MOST_WAITING = 20_000;
+
+  private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
+  private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
+  private static final String NOT_WRITTEN = "its files could not be written";
+
+  private sealed interface Item {}
+
+  private record Committed(ChangeSet transaction) implements Item {}
+
+  private record Gap(long first, long last, String why) implements Item {}
+
+  private final Environment environment;
+  private final Metrics metrics;
+  private final AuditFiles files;
+  private final Optional<Syslog> syslog;
+  private final EventLoop loop;
+
+  /** Guarded by this. */
+  private List<Item> waiting = new ArrayList<>();
+  private boolean unsynced;
+  private CompletableFuture<Void> syncing = CompletableFuture.completedFuture(null);
+
+  /** Of the log's thread: the committed state, null before the first. */
+  private StoreView applied;
+
+  /** Of the loop: what could not be written since the last line that was. */
+  private Optional<Gap> lost = Optional.empty();
+
+  /** @param directory is made when there is something to write */
+  public AuditLog(Environment environment, Metrics metrics, Path directory, Optional<SyslogAddress> syslog) {
+    this(environment, metrics, new AuditFiles(directory, AuditFiles.KEPT_BYTES),
+        syslog.map(address -> new Syslog(environment, metrics, address)));
+  }
+
+  AuditLog(Environment environment, Metrics metrics, AuditFiles files, Optional<Syslog> syslog) {
+    this.environment = environment;
+    this.metrics = metrics;
+    this.files = files;
+    this.syslog = syslog;
+    this.loop = environment.newLoop("audit");
+  }
+
+  @Override
+  public void installed(StoreView state) {
+    if (applied == null) {
+      if (Files.exists(files.incompleteMark())) {
+        add(new Gap(1, state.version(), NOT_WRITTEN + " before it was started again"));
+      } else if (AuditNote.isOn(state) && !Files.exists(files.incompleteMark().getParent())) {
+        add(new Gap(1, state.version(), "it started with a state, and without audit files"));
+      }
+    } else if (state.version() > applied.version() && (AuditNote.isOn(state) || AuditNote.isOn(applied))) {
+      add(new Gap(applied.version() + 1, state.version(), "it caught up by a snapshot"));
+    }
+    applied = state;
+  }
+
+  @Override
+  public void committed(ChangeSet transaction) {
+    applied = transaction.after();
+    if (Entries.concern(transaction)) {
+      add(new Committed(transaction));
+    }
+  }
+
+  private synchronized void add(Item item) {
+    if (waiting.isEmpty()) {
+      loop.execute(this::write);
+    }
+    unsynced = true;
+    if (waiting.size() < MOST_WAITING || !(item instanceof Committed(ChangeSet dropped))) {
+      waiting.add(item);
+      return;
+    }
+    long first = dropped.version();
+    if (waiting.getLast() instanceof Gap earlier) {
+      first = earlier.first();
+      waiting.removeLast();
+    }
+    waiting.add(new Gap(first, dropped.version(), "it fell behind with writing"));
+    metrics.count(LOST, 1, "output", "file");
+  }
+
+  private synchronized List<Item> take() {
+    List<Item> taken = waiting;
+    waiting = new ArrayList<>();
+    return taken;
+  }
+
+  private void write() {
+    List<Line> day = new ArrayList<>();
+    for (Item item : take()) {
+      for (Line line : linesOf(item)) {
+        if (!day.isEmpty() && (day.size() == 1000 || !files.fileOf(line.at()).equals(files.fileOf(day.getFirst().at())))) {
+          append(day);
+          day = new ArrayList<>();
+        }
+        if (isNew(line)) {
+          day.add(line);
+          syslog.ifPresent(output -> output.send(line));
+        }
+      }
+    }
+    if (!day.isEmpty()) {
+      append(day);
+    }
+  }
+
+  private List<Line> linesOf(Item item) {
+    return switch (item) {
+      case Gap gap -> List.of(Line.gap(environment.now(), gap.first(), gap.last(), gap.why()));
+      case Committed(ChangeSet transaction) -> {
+        try {
+          yield Entries.of(transaction);
+        } catch (RuntimeException fault) { // must not take the lines of other transactions with it
+          log.error("version {} cannot be described for the audit log", transaction.version(), fault);
+          yield linesOf(new Gap(transaction.version(), transaction.version(), "a change could not be described"));
+        }
+      }
+    };
+  }
+
+  private boolean isNew(Line line) {
+    try {
+      return !files.has(line);
+    } catch (IOException unreadable) {
+      return true; // writing fails, too, and reports it
+    }
+  }
+
+  private void append(List<Line> lines) {
+    List<Line> all = new ArrayList<>();
+    lost.ifPresent(gap -> all.add(Line.gap(lines.getFirst().at(), gap.first(), gap.last(), gap.why())));
+    all.addAll(lines);
+    try {
+      files.append(all);
+    } catch (IOException failed) {
+      lose(lines, failed);
+      return;
+    }
+    if (lost.isPresent()) {
+      log.info("the audit log in {} is written again", files);
+      lost = Optional.empty();
+    }
+    metrics.gauge(FAILING, 0, "output", "file");
+    if (all.getFirst().isGap()) {
+      mark(false);
+    }
+  }
+
+  private void lose(List<Line> lines, IOException failed) {
+    if (lost.isEmpty()) {
+      log.error("the audit log in {} cannot be written, and changes go on without it: {}", files, FailureMessage.of(failed));
+      mark(true);
+    }
+    lost = Optional.of(new Gap(lost.map(Gap::first).orElse(lines.getFirst().version()), lines.getLast().version(), NOT_WRITTEN));
+    metrics.gauge(FAILING, 1, "output", "file");
+    metrics.count(LOST, lines.size(), "output", "file");
+  }
+
+  private void mark(boolean incomplete) {
+    try {
+      if (incomplete) {
+        Files.write(files.incompleteMark(), new byte[0]);
+      } else {
+        Files.deleteIfExists(files.incompleteMark());
+      }
+    } catch (IOException failed) {
+      log.debug("{} cannot be changed: {}", files.incompleteMark(), FailureMessage.of(failed));
+    }
+  }
+
+  /**
+   * Waits until the lines of all applied transactions are on disk. The state is stored only after that, so a manager that is
+   * killed applies again what its files lack. A disk that hangs is waited for once, for 2 s.
+   */
+  public void sync() {
+    CompletableFuture<Void> synced = new CompletableFuture<>();
+    synchronized (this) {
+      if (!unsynced || !syncing.isDone()) {
+        return;
+      }
+      unsynced = false;
+      syncing = synced;
+    }
+    loop.execute(() -> {
+      try {
+        files.sync();
+      } catch (IOException failed) {
+        log.debug("the audit log in {} cannot be synced: {}", files, FailureMessage.of(failed));
+        metrics.gauge(FAILING, 1, "output", "file");
+      } finally {
+        synced.complete(null);
+      }
+    });
+    synced.copy().completeOnTimeout(null, LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS).join();
+  }
+
+  /** Completes when the files have the lines of all applied transactions. */
+  CompletableFuture<Void> written() {
+    return CompletableFuture.runAsync(() -> {}, loop);
+  }
+
+  AuditFiles files() {
+    return files;
+  }
+
+  /** Call it after the replicated log is closed. */
+  @Override
+  public void close() {
+    sync();
+    loop.close();
+    syslog.ifPresent(Syslog::close);
+  }
+}

@@ -1,0 +1,155 @@
+package io.swarmd.swarmd.audit;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.swarmd.api.Annotations;
+import io.swarmd.api.v1.AccessGrpc;
+import io.swarmd.api.v1.AuditEvent;
+import io.swarmd.api.v1.AuditEvent.Action;
+import io.swarmd.api.v1.OpenConnection;
+import io.swarmd.api.v1.ToTask;
+import io.swarmd.controlapi.call.Author;
+import io.swarmd.identity.Caller;
+import io.swarmd.model.service.Stack;
+import io.swarmd.proto.AuditReporter;
+import io.swarmd.proto.CallingUser;
+import io.swarmd.store.Store;
+import io.swarmd.store.Table;
+import io.swarmd.store.access.AuditNote;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+
+/**
+ * Reports the calls of users that are refused, and connections into tasks, at the manager where they arrive. It must come before
+ * all that refuses or forwards. It also names the method for the author of a change.
+ */
+public final class AuditedCalls implements ServerInterceptor {
+
+  /** Calls of Docker's API that only look at a container, or go on with a command that was reported. */
+  private static final Pattern NO_ACT =
+      Pattern.compile("(/v[0-9.]+)?/(containers/[^/]+/(json|logs|stats|top|changes|resize|wait)|exec/[^/]+/(json|start|resize))");
+
+  private final Store store;
+  private final AuditReporter reporter;
+
+  public AuditedCalls(Store store, AuditReporter reporter) {
+    this.store = store;
+    this.reporter = reporter;
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    if (!AuditNote.isOn(store.view()) && !AccessGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+      return next.startCall(call, headers);
+    }
+    Context named = Context.current().withValue(Author.METHOD, call.getMethodDescriptor().getBareMethodName());
+    if (Caller.current().forwardedBy().isPresent()) {
+      return Contexts.interceptCall(named, call, headers, next);
+    }
+    Watched<Q, A> watched = new Watched<>(call, named);
+    return new SimpleForwardingServerCallListener<>(Contexts.interceptCall(named, watched, headers, next)) {
+      @Override
+      public void onMessage(Q message) {
+        if (watched.request == null) {
+          watched.request = message;
+        }
+        super.onMessage(message);
+        if (message instanceof ToTask part && watched.request instanceof ToTask first && !watched.failed) {
+          reportConnection(first.getOpen(), part, named);
+        }
+      }
+    };
+  }
+
+  /** Only the program of a command is named: its arguments may hold passwords. */
+  private void reportConnection(OpenConnection open, ToTask part, Context call) {
+    if (part.hasOpen() && open.hasCommand() && !isScheduled(open, call)) {
+      report(Action.EXEC, open.getCommand().getWordsList().stream().findFirst().orElse("").strip().split("\\s")[0], open, call);
+    } else if (part.hasOpen() && open.hasPort()) {
+      report(Action.PORT_FORWARD, "port " + Integer.toUnsignedString(open.getPort()), open, call);
+    } else if (part.hasCall() && open.hasEngine()) {
+      // The purpose is the client's word, so the call decides.
+      String path = part.getCall().getTarget().split("\\?", 2)[0];
+      if (!part.getCall().getMethod().equals("HEAD") && !NO_ACT.matcher(path).matches()) {
+        report(Action.EXEC, (open.getPurpose() + " (" + part.getCall().getMethod() + " "
+            + path.substring(path.lastIndexOf('/') + 1) + ")").strip(), open, call);
+      }
+    }
+  }
+
+  private static boolean isScheduled(OpenConnection open, Context call) {
+    return CallingUser.KEY.get(call) == null && open.getCaller().equals("the schedule");
+  }
+
+  private void report(Action action, String detail, OpenConnection open, Context call) {
+    AuditEvent.Builder event = Author.of(call).toBuilder().setAction(action).setDetail(detail);
+    name(event, Table.TASK, open.getTaskId());
+    reporter.report(event.build());
+  }
+
+  /** Names the object of a request: the stored one whose id it has, or else the one that its spec describes. */
+  private void name(AuditEvent.Builder event, Message request) {
+    for (Map.Entry<FieldDescriptor, Object> field : request.getAllFields().entrySet()) {
+      for (Table<?> table : Table.ALL) {
+        if (field.getKey().getName().equals(table.name() + "_id") && field.getValue() instanceof String id) {
+          name(event, table, id);
+          return;
+        }
+      }
+      if (field.getValue() instanceof Annotations object) {
+        String type = request.getDescriptorForType().getName();
+        Table.ALL.stream().filter(table -> type.equalsIgnoreCase(table.name() + "Spec")).findFirst()
+            .ifPresent(table -> event.setKind(table.name()));
+        event.setName(object.getName()).setStack(Stack.of(object));
+        return;
+      }
+      if (field.getValue() instanceof Message part && List.of("open", "spec").contains(field.getKey().getName())) {
+        name(event, part);
+        return;
+      }
+    }
+  }
+
+  private <T extends Message> void name(AuditEvent.Builder event, Table<T> table, String id) {
+    event.setKind(table.name()).setName(id);
+    store.view().get(table, id).ifPresent(
+        object -> event.setName(table.objectName(object)).setStack(Stack.of(Differences.annotations(object))));
+  }
+
+  private final class Watched<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+    private final Context context;
+    private volatile Object request;
+    private volatile boolean failed;
+
+    Watched(ServerCall<Q, A> call, Context context) {
+      super(call);
+      this.context = context;
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      failed = !status.isOk();
+      if (status.getCode() == Status.Code.PERMISSION_DENIED) {
+        AuditEvent.Builder event = Author.of(context).toBuilder().setAction(Action.REFUSED)
+            .setDetail(Objects.requireNonNullElse(status.getDescription(), ""));
+        if (request instanceof Message first) {
+          name(event, first);
+        }
+        reporter.report(event.build());
+      }
+      super.close(status, trailers);
+    }
+  }
+}

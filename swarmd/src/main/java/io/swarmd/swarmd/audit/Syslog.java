@@ -1,0 +1,225 @@
+package io.swarmd.swarmd.audit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.jna.LastErrorException;
+import com.sun.jna.Library;
+import com.sun.jna.Native;
+import com.sun.jna.NativeLong;
+import io.swarmd.loop.Environment;
+import io.swarmd.loop.EventLoop;
+import io.swarmd.loop.Metrics;
+import io.swarmd.swarmd.failure.FailureMessage;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends lines to a syslog server as RFC 5424 says (teams sheet, 8.5). Only its own loop waits for the server. Lines wait in
+ * memory meanwhile, up to a limit.
+ */
+final class Syslog implements AutoCloseable {
+
+  static final int MOST_WAITING_BYTES = 16 << 20;
+  static final Duration RETRY = Duration.ofSeconds(5);
+
+  private static final Logger log = LoggerFactory.getLogger(Syslog.class);
+  private static final int LONGEST_DATAGRAM = 65_000;
+  private static final int CONNECT_MILLIS = 5_000;
+  /** The facility "log audit", with the severities informational and warning. */
+  private static final int INFO = 13 * 8 + 6;
+  private static final int WARNING = 13 * 8 + 4;
+
+  private interface Sender {
+    void send(byte[] message) throws IOException;
+  }
+
+  private record Connection(Closeable socket, Sender sender) {}
+
+  private final Metrics metrics;
+  private final SyslogAddress address;
+  private final EventLoop loop;
+  /** Guarded by this. The first one stays here until it is sent. */
+  private final Queue<byte[]> waiting = new ArrayDeque<>();
+  private long waitingBytes;
+  private boolean failing;
+  private volatile Connection connection;
+
+  Syslog(Environment environment, Metrics metrics, SyslogAddress address) {
+    this.metrics = metrics;
+    this.address = address;
+    this.loop = environment.newLoop("audit-syslog");
+  }
+
+  synchronized void send(Line line) {
+    String sender = address.sender().matches("[!-~]{1,255}") ? address.sender() : "-";
+    byte[] message = ("<" + (line.isGap() || line.get("action").equals(Line.REFUSED) ? WARNING : INFO) + ">1 "
+        + line.at().truncatedTo(ChronoUnit.MICROS) + " " + sender + " swarmd - audit - " + line.json()).getBytes(UTF_8);
+    if (waitingBytes + message.length > MOST_WAITING_BYTES) {
+      metrics.count(AuditLog.LOST, 1, "output", "syslog");
+      failed("it does not take the lines");
+      return;
+    }
+    if (waiting.isEmpty()) {
+      loop.execute(this::sendAll);
+    }
+    waiting.add(message);
+    waitingBytes += message.length;
+  }
+
+  private synchronized byte[] first() {
+    return waiting.peek();
+  }
+
+  /** Returns the next message, or null. */
+  private synchronized byte[] sent() {
+    waitingBytes -= waiting.remove().length;
+    if (waiting.isEmpty()) {
+      failing = false;
+      metrics.gauge(AuditLog.FAILING, 0, "output", "syslog");
+    }
+    return waiting.peek();
+  }
+
+  private synchronized void failed(String why) {
+    if (!failing) {
+      log.error("the audit log cannot be sent to {}: {}", address, why);
+      metrics.gauge(AuditLog.FAILING, 1, "output", "syslog");
+    }
+    failing = true;
+  }
+
+  private void sendAll() {
+    boolean used = connection != null;
+    try {
+      for (byte[] message = first(); message != null; message = sent()) {
+        if (connection == null) {
+          connection = connect();
+        }
+        connection.sender().send(message);
+      }
+    } catch (IOException failed) {
+      disconnect();
+      if (!used) { // else the server may only have been restarted
+        failed(FailureMessage.of(failed));
+      }
+      loop.schedule(used ? Duration.ZERO : RETRY, this::sendAll);
+    }
+  }
+
+  private Connection connect() throws IOException {
+    if (address.scheme().equals("unix")) {
+      return connectLocally();
+    }
+    InetSocketAddress server = new InetSocketAddress(InetAddress.getByName(address.place()), address.port());
+    if (address.scheme().equals("udp")) {
+      DatagramChannel channel = DatagramChannel.open();
+      return new Connection(channel,
+          message -> channel.send(ByteBuffer.wrap(message, 0, Math.min(message.length, LONGEST_DATAGRAM)), server));
+    }
+    SocketChannel channel = SocketChannel.open();
+    try {
+      channel.socket().connect(server, CONNECT_MILLIS);
+    } catch (IOException failed) {
+      channel.close();
+      throw failed;
+    }
+    return new Connection(channel, message -> write(channel, (message.length + " ").getBytes(UTF_8), message)); // RFC 6587
+  }
+
+  private Connection connectLocally() throws IOException {
+    try {
+      SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(address.place()));
+      return new Connection(channel, message -> write(channel, message, new byte[] {'\n'}));
+    } catch (IOException noStream) {
+      return UnixDatagrams.connect(address.place());
+    }
+  }
+
+  private static void write(SocketChannel channel, byte[] first, byte[] second) throws IOException {
+    // The first write to a connection that the server has closed would succeed, and its line be lost.
+    channel.configureBlocking(false);
+    if (channel.read(ByteBuffer.allocate(256)) < 0) {
+      throw new IOException("the server has closed the connection");
+    }
+    channel.configureBlocking(true);
+    ByteBuffer[] parts = {ByteBuffer.wrap(first), ByteBuffer.wrap(second)};
+    while (parts[1].hasRemaining()) {
+      channel.write(parts);
+    }
+  }
+
+  private synchronized void disconnect() {
+    Connection open = connection;
+    connection = null;
+    try {
+      if (open != null) {
+        open.socket().close();
+      }
+    } catch (IOException failed) {
+      log.debug("the connection to {} does not close: {}", address, failed.getMessage());
+    }
+  }
+
+  /** Gives the last lines a second. */
+  @Override
+  public void close() {
+    CompletableFuture.runAsync(() -> {}, loop).completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
+    loop.close();
+    disconnect();
+  }
+
+  /** Java has no UNIX sockets for datagrams, and /dev/log is one. */
+  private static final class UnixDatagrams {
+
+    private static final short AF_UNIX = 1;
+    private static final int DGRAM_CLOEXEC = 2 | 0x80000;
+    private static final int ADDRESS_BYTES = 110;
+
+    public interface Libc extends Library {
+      int socket(int domain, int type, int protocol) throws LastErrorException;
+
+      int connect(int socket, byte[] address, int length) throws LastErrorException;
+
+      NativeLong send(int socket, byte[] bytes, NativeLong length, int flags) throws LastErrorException;
+
+      int close(int socket);
+    }
+
+    private static final Libc LIBC = Native.load("c", Libc.class);
+
+    static Connection connect(String path) throws IOException {
+      int socket = -1;
+      try {
+        socket = LIBC.socket(AF_UNIX, DGRAM_CLOEXEC, 0);
+        LIBC.connect(socket, ByteBuffer.allocate(ADDRESS_BYTES).order(ByteOrder.nativeOrder()).putShort(AF_UNIX)
+            .put(path.getBytes(UTF_8)).array(), ADDRESS_BYTES);
+      } catch (LastErrorException failed) {
+        LIBC.close(socket);
+        throw new IOException(failed.getMessage(), failed);
+      }
+      int connected = socket;
+      return new Connection(() -> LIBC.close(connected), message -> {
+        try {
+          LIBC.send(connected, message, new NativeLong(Math.min(message.length, LONGEST_DATAGRAM)), 0);
+        } catch (LastErrorException failed) {
+          throw new IOException(failed.getMessage(), failed);
+        }
+      });
+    }
+  }
+}

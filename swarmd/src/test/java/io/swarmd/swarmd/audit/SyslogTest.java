@@ -1,0 +1,84 @@
+package io.swarmd.swarmd.audit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.swarmd.loop.Metrics;
+import io.swarmd.loop.SimulatedEnvironment;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(30)
+class SyslogTest {
+
+  private static final Line LINE = Line.begin(Instant.parse("2026-12-22T12:03:07.123456789Z"), 7).with("user", "jörg");
+  private static final String MESSAGE = "<110>1 2026-12-22T12:03:07.123456Z m1 swarmd - audit - " + LINE.json();
+
+  private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
+
+  private void send(String address) {
+    new Syslog(environment, Metrics.NONE, SyslogAddress.parse(address, "m1")).send(LINE);
+    environment.runDue();
+  }
+
+  @Test
+  void aDatagramIsOneMessage() throws IOException {
+    try (DatagramSocket server = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
+      server.setSoTimeout(10_000);
+      send("udp://127.0.0.1:" + server.getLocalPort());
+      DatagramPacket packet = new DatagramPacket(new byte[1000], 1000);
+      server.receive(packet);
+      assertThat(new String(packet.getData(), 0, packet.getLength(), UTF_8)).isEqualTo(MESSAGE);
+    }
+  }
+
+  @Test
+  void tcpCountsOctets() throws IOException {
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      server.setSoTimeout(10_000);
+      send("tcp://127.0.0.1:" + server.getLocalPort());
+      byte[] expected = (MESSAGE.getBytes(UTF_8).length + " " + MESSAGE).getBytes(UTF_8);
+      try (Socket client = server.accept()) {
+        client.setSoTimeout(10_000);
+        assertThat(client.getInputStream().readNBytes(expected.length)).isEqualTo(expected);
+      }
+    }
+  }
+
+  @Test
+  void linesWaitForAServerThatComesLater(@TempDir Path directory) throws IOException {
+    Path socket = directory.resolve("log");
+    send("unix://" + socket);
+    try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      server.bind(UnixDomainSocketAddress.of(socket));
+      environment.runFor(Syslog.RETRY.plusSeconds(1));
+      byte[] expected = (MESSAGE + "\n").getBytes(UTF_8);
+      try (SocketChannel client = server.accept()) {
+        assertThat(Channels.newInputStream(client).readNBytes(expected.length)).isEqualTo(expected);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"logs:514", "tls://logs", "udp://", "tcp://logs:0", "tcp://logs:70000", "udp://logs/x", "unix://log"})
+  void otherAddressesAreRefused(String address) {
+    assertThatIllegalArgumentException().isThrownBy(() -> SyslogAddress.parse(address, "m1")).withMessageContaining("udp://HOST");
+  }
+}
