@@ -108,6 +108,7 @@ class BackupTest {
 
   /** Writes continue during the backup: it must contain a prefix of them, without gaps. */
   @Test
+  @Tag("teams-40")
   void aBackupTakenWhileSomebodyWritesIsRestoredElsewhere() throws Exception {
     swarm.join("m2", "m1", swarm.cluster("m1").getRootCa().getJoinTokens().getManager());
     await().atMost(PATIENCE).ignoreExceptions()
@@ -115,6 +116,10 @@ class BackupTest {
     Cluster before = swarm.cluster("m1");
     Resource car = swarm.createResource("m2", "example.com/Car", "red");
     Volume data = createVolume("m2", "data");
+    AccessPolicy policy = AccessPolicy.newBuilder().addAdmins("erin").build();
+    // It is refused until both managers have described themselves.
+    await().atMost(PATIENCE).ignoreExceptions()
+        .until(() -> access("m2").applyPolicy(ApplyPolicyRequest.newBuilder().setPolicy(policy).build()) != null);
     AtomicBoolean enough = new AtomicBoolean();
     AtomicInteger acknowledged = new AtomicInteger();
     CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {

@@ -29,11 +29,14 @@ import io.swarmd.api.RaftGrpc;
 import io.swarmd.api.RaftMember;
 import io.swarmd.api.RaftMembershipGrpc;
 import io.swarmd.api.ResolveAddressRequest;
+import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.membership.Membership;
 import io.swarmd.membership.ScriptedGroup;
 import io.swarmd.membership.join.ChannelJoinCall;
+import io.swarmd.membership.join.ManagerJoin;
+import io.swarmd.model.access.Policy;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.StoreFixture;
 import java.time.Duration;
@@ -158,6 +161,21 @@ class MembershipServicesTest {
     store.commit(newcomer.toBuilder().setDescription(NodeDescription.getDefaultInstance()).build());
     joinAsTheOriginal();
     assertThat(store.view().get(Table.NODE, "n2")).as("a worker that somebody promoted").isPresent();
+  }
+
+  @Test
+  @Tag("teams-33")
+  void onlyManagersThatKnowTeamsJoinUnderAnAccessPolicy() {
+    store.commit(Policy.EXTENSION, new Policy(AccessPolicy.getDefaultInstance()).toResource(Optional.empty()));
+    assertThat(join("10.0.0.2:4242").exceptionNow())
+        .hasMessageStartingWith("FAILED_PRECONDITION: this cluster has an access policy");
+    assertThat(group.members()).hasSize(1);
+
+    try (ManagerJoin current = new ManagerJoin(environment, new ChannelJoinCall(this::channel))) {
+      CompletableFuture<JoinResponse> joined = current.join("10.0.0.2:4242", Duration.ofSeconds(1));
+      environment.runDue();
+      assertThat(joined.resultNow().getMembersCount()).isEqualTo(2);
+    }
   }
 
   private void joinAsTheOriginal() {

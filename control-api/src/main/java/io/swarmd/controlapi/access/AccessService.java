@@ -12,6 +12,8 @@ import io.swarmd.api.v1.GetRightsRequest;
 import io.swarmd.api.v1.GetRightsResponse;
 import io.swarmd.api.v1.RemovePolicyRequest;
 import io.swarmd.api.v1.RemovePolicyResponse;
+import io.swarmd.api.v1.TestDeploymentRequest;
+import io.swarmd.api.v1.TestDeploymentResponse;
 import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.Refusal;
@@ -41,6 +43,10 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   /** Limit of faults, and of services, that one answer names. */
   private static final int MOST_NAMED = 20;
 
+  /** Limit of objects in one test, whose calls one worker makes in a row. */
+  private static final int MOST_TESTED = 1000;
+
+  private final Environment environment;
   private final Calls calls;
   private final Store store;
   private final ManagerGroup managers;
@@ -49,6 +55,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   /** @param workers compute and send the responses */
   public AccessService(Environment environment, Store store, ManagerGroup managers, Executor workers) {
     this.calls = new Calls(environment, store, managers, workers);
+    this.environment = environment;
     this.store = store;
     this.managers = managers;
   }
@@ -138,6 +145,35 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
       rights.teams().forEach(team -> answer.addTeams(team.toBuilder().clearMembers()));
       return answer.build();
     });
+  }
+
+  @Override
+  public void testDeployment(TestDeploymentRequest request, StreamObserver<TestDeploymentResponse> observer) {
+    Optional<User> caller = CallingUser.current();
+    calls.read(observer, () -> {
+      int objects = request.getNetworksCount() + request.getSecretsCount() + request.getConfigsCount()
+          + request.getVolumesCount() + request.getServicesCount();
+      if (objects > MOST_TESTED) {
+        throw Refusal.invalidArgument("a test may have " + MOST_TESTED + " objects, and this one has " + objects);
+      }
+      return _ -> {
+        StoreView state = store.view();
+        Optional<User> user = request.hasUser() ? Optional.of(tested(request.getUser(), caller, state)) : caller;
+        return TrialDeployment.of(environment, state, user.orElse(CallingUser.UNKNOWN), policies.rightsOf(user, state), request);
+      };
+    });
+  }
+
+  /** The answer shows what the user sees, so only admins may ask for somebody else. */
+  private User tested(User named, Optional<User> caller, StoreView state) {
+    if (!policies.rightsOf(caller, state).admin()) {
+      return caller.filter(own -> own.getName().equals(named.getName()) && own.getGroupsList().containsAll(named.getGroupsList()))
+          .orElseThrow(() -> Refusal.denied(caller.orElseThrow(), "test as somebody else: that is for admins"));
+    }
+    if (policies.in(state).isEmpty()) {
+      throw Refusal.failedPrecondition("there is no policy, so every user may do everything: apply one first");
+    }
+    return named;
   }
 
   @Override

@@ -42,6 +42,7 @@ public enum LeastRole {
       ANY_ROLE swarmd.v1.Usage ListUsage
       MEMBER swarmd.v1.Audit ReadAudit
       ANYBODY swarmd.v1.Access GetRights
+      MEMBER swarmd.v1.Access TestDeployment
       """);
 
   private final String people;

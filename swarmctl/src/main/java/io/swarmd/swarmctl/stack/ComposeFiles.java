@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl.stack;
 
+import io.swarmd.api.v1.TestDeploymentRequest;
 import io.swarmd.compose.ComposeRequest;
 import io.swarmd.compose.file.FileAccess;
 import io.swarmd.compose.problem.ComposeException;
@@ -19,6 +20,10 @@ final class ComposeFiles {
 
   static void print(Invocation in) {
     in.out().print(read(in, Optional.empty()).toYaml());
+  }
+
+  static TestDeploymentRequest specs(Invocation in) {
+    return StackDeployment.specs(in, read(in, Optional.of(in.argument())));
   }
 
   static void deploy(Invocation in) {

@@ -5,6 +5,7 @@ import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
 import io.swarmd.api.ListServicesRequest;
 import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Service;
+import io.swarmd.api.v1.TestDeploymentRequest;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.visibility.VisibleFields;
@@ -88,6 +89,16 @@ public final class StackCommands {
             ArgumentRule.none("config command takes no arguments"), List.of(FILES, PROFILES, ENV_FILES),
             in -> ComposeFiles.print(in)),
         StackRemoval.command());
+  }
+
+  /** The flags that say which Compose files to read. */
+  public static List<Flag> fileFlags() {
+    return List.of(FILES, PROFILES, ENV_FILES);
+  }
+
+  /** The objects that a deploy of the command line's stack would make or change. */
+  public static TestDeploymentRequest specs(Invocation in) {
+    return ComposeFiles.specs(in);
   }
 
   private static List<StackRow> stacks(Invocation in) {

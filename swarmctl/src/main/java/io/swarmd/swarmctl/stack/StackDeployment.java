@@ -32,6 +32,7 @@ import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.VolumeSpec;
 import io.swarmd.api.v1.CountSource;
+import io.swarmd.api.v1.TestDeploymentRequest;
 import io.swarmd.compose.file.FileAccess;
 import io.swarmd.compose.problem.ComposeException;
 import io.swarmd.compose.problem.Problem;
@@ -59,6 +60,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -87,6 +89,36 @@ final class StackDeployment {
     new StackDeployment(in, project).deploy();
   }
 
+  /** Asks no manager and no registry, and builds no image. Services refer to other objects by name. */
+  static TestDeploymentRequest specs(Invocation in, Project project) {
+    return new StackDeployment(in, project).specs();
+  }
+
+  private TestDeploymentRequest specs() {
+    problems.addAll(UnsupportedAttributes.of(project));
+    TestDeploymentRequest.Builder specs = TestDeploymentRequest.newBuilder().addAllVolumes(clusterVolumes());
+    project.services().values().forEach(service -> {
+      ServiceSpec.Builder spec = new ServiceTranslation(project, service, problems).spec().toBuilder();
+      if (service.image().isEmpty()) {
+        spec.getTaskBuilder().getContainerBuilder().setImage(project.name() + "-built");
+      }
+      specs.addServices(spec);
+    });
+    usedNetworks().stream().map(project.networks()::get).filter(network -> !network.external())
+        .forEach(network -> specs.addNetworks(spec(network)));
+    new TreeMap<>(data(SECRETS, project.secrets()))
+        .forEach((key, data) -> specs.addSecrets(secretSpec(project.secrets().get(key), data)));
+    new TreeMap<>(data(CONFIGS, project.configs()))
+        .forEach((key, data) -> specs.addConfigs(configSpec(project.configs().get(key), data)));
+    refuseProblems();
+    return specs.build();
+  }
+
+  private List<VolumeSpec> clusterVolumes() {
+    return project.volumes().entrySet().stream().filter(volume -> ClusterVolume.is(volume.getValue()))
+        .map(volume -> new ClusterVolume(project, volume.getKey(), volume.getValue(), problems).spec()).toList();
+  }
+
   private void deploy() {
     problems.addAll(UnsupportedAttributes.of(project));
     Flag resolve = StackCommands.RESOLVE;
@@ -98,8 +130,7 @@ final class StackDeployment {
       ServiceSpec spec = new ServiceTranslation(project, service, problems).spec();
       wanted.put(spec.getAnnotations().getName(), spec);
     });
-    List<VolumeSpec> volumes = project.volumes().entrySet().stream().filter(volume -> ClusterVolume.is(volume.getValue()))
-        .map(volume -> new ClusterVolume(project, volume.getKey(), volume.getValue(), problems).spec()).toList();
+    List<VolumeSpec> volumes = clusterVolumes();
     Map<String, ByteString> secretData = data(SECRETS, project.secrets());
     Map<String, ByteString> configData = data(CONFIGS, project.configs());
     refuseProblems();
@@ -295,18 +326,24 @@ final class StackDeployment {
     if (object.external()) {
       return;
     }
-    boolean isSecret = project.secrets().containsValue(object);
-    Annotations annotations = annotations(object.name(), object.labels());
-    if (isSecret) {
-      SecretSpec.Builder spec = SecretSpec.newBuilder().setAnnotations(annotations).setData(data);
-      object.driver().ifPresent(driver -> spec.setDriver(Driver.newBuilder().setName(driver).putAllOptions(object.driverOpts())));
-      object.templateDriver().ifPresent(driver -> spec.getTemplatingBuilder().setName(driver));
-      secrets.put(object.name(), put(spec.build()));
+    if (project.secrets().containsValue(object)) {
+      secrets.put(object.name(), put(secretSpec(object, data)));
     } else {
-      ConfigSpec.Builder spec = ConfigSpec.newBuilder().setAnnotations(annotations).setData(data);
-      object.templateDriver().ifPresent(driver -> spec.getTemplatingBuilder().setName(driver));
-      configs.put(object.name(), put(spec.build()));
+      configs.put(object.name(), put(configSpec(object, data)));
     }
+  }
+
+  private SecretSpec secretSpec(FileObject object, ByteString data) {
+    SecretSpec.Builder spec = SecretSpec.newBuilder().setAnnotations(annotations(object.name(), object.labels())).setData(data);
+    object.driver().ifPresent(driver -> spec.setDriver(Driver.newBuilder().setName(driver).putAllOptions(object.driverOpts())));
+    object.templateDriver().ifPresent(driver -> spec.getTemplatingBuilder().setName(driver));
+    return spec.build();
+  }
+
+  private ConfigSpec configSpec(FileObject object, ByteString data) {
+    ConfigSpec.Builder spec = ConfigSpec.newBuilder().setAnnotations(annotations(object.name(), object.labels())).setData(data);
+    object.templateDriver().ifPresent(driver -> spec.getTemplatingBuilder().setName(driver));
+    return spec.build();
   }
 
   private Secret put(SecretSpec spec) {

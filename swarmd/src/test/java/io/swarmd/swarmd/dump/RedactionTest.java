@@ -30,8 +30,11 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.model.access.Policy;
 import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.store.Table;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,5 +98,16 @@ class RedactionTest {
   @Test
   void everyKindOfObjectHasAListOfVisibleFields() {
     assertThat(Table.ALL).allSatisfy(table -> assertThat(VisibleFields.of(table.defaultInstance()).toByteArray()).isEmpty());
+  }
+
+  @Test
+  void noDumpHasTheDigestsOfTokens() {
+    AccessPolicy.Builder policy = AccessPolicy.newBuilder().addAdmins("token:ci");
+    policy.addTokensBuilder().setName("ci").setSha256("ab".repeat(32));
+    Resource stored = new Policy(policy.build()).toResource(Optional.empty());
+
+    assertThat(((Resource) Lines.of(true).shown().apply(stored)).getPayload().getValue()).isEmpty();
+    policy.getTokensBuilder(0).clearSha256();
+    assertThat(Policy.of((Resource) Lines.of(false).shown().apply(stored)).message()).isEqualTo(policy.build());
   }
 }

@@ -1,0 +1,44 @@
+package io.swarmd.controlapi.call;
+
+import io.swarmd.api.v1.User;
+import io.swarmd.loop.Environment;
+import io.swarmd.model.access.Rights;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Transaction;
+import io.swarmd.store.access.VisibleObjects;
+import io.swarmd.store.state.StateTransaction;
+import io.swarmd.store.state.StoreState;
+import java.util.function.Function;
+
+/** Runs writes of a user as {@link Calls} does, but on a copy of the state that is never committed. For one thread. */
+public final class DryRun {
+
+  private final Environment environment;
+  private final User user;
+  private final Rights rights;
+  private StoreState state;
+
+  /** @param snapshot the store's own view, not what a caller sees of it */
+  public DryRun(Environment environment, StoreView snapshot, User user, Rights rights) {
+    this.environment = environment;
+    this.user = user;
+    this.rights = rights;
+    this.state = (StoreState) snapshot;
+  }
+
+  /** What the user would see after the writes so far. */
+  public StoreView view() {
+    return VisibleObjects.of(state, rights);
+  }
+
+  /** Throws what the real call would; the copy then stays as it was. */
+  public void write(Function<Transaction, ?> closure) {
+    StateTransaction tx = new StateTransaction(state, environment.now());
+    if (rights.admin()) {
+      closure.apply(tx);
+    } else {
+      CheckedTransaction.run(closure, tx, user, rights);
+    }
+    state = tx.result();
+  }
+}
