@@ -167,7 +167,8 @@ class AccessCallsTest {
     control.refused(Code.FAILED_PRECONDITION, why, stub -> stub.createResource(
         CreateResourceRequest.newBuilder().setKind(Policy.ID).setAnnotations(named("other")).build()));
     control.refused(Code.FAILED_PRECONDITION, why, stub -> stub.updateResource(UpdateResourceRequest.newBuilder()
-        .setResourceId(Policy.ID).setResourceVersion(control.store.get(Table.RESOURCE, Policy.ID).getMeta().getVersion()).build()));
+        .setResourceId(Policy.ID).setResourceVersion(control.store.get(Table.RESOURCE, Policy.ID).getMeta().getVersion())
+        .build()));
     control.refused(Code.FAILED_PRECONDITION, why,
         stub -> stub.removeResource(RemoveResourceRequest.newBuilder().setResourceId(Policy.ID).build()));
     control.refused(Code.FAILED_PRECONDITION, why,
@@ -186,7 +187,8 @@ class AccessCallsTest {
   void usersLearnOnlyTheirOwnRights() {
     apply();
     control.user = user("alice");
-    assertThat(call(stub -> stub.getRights(GetRightsRequest.getDefaultInstance()))).isEqualTo(GetRightsResponse.newBuilder()
+    GetRightsResponse rights = call(stub -> stub.getRights(GetRightsRequest.getDefaultInstance()));
+    assertThat(rights).isEqualTo(GetRightsResponse.newBuilder()
         .setUser(control.user).setPolicyInForce(true).addTeams(Team.newBuilder().setName("shop").addStacks("shop")).build());
     assertThatThrownBy(this::stored).hasMessageStartingWith("PERMISSION_DENIED");
   }

@@ -24,7 +24,11 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeSpec;
+import io.swarmd.api.v1.AccessGrpc;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.ApplyPolicyRequest;
 import io.swarmd.api.v1.BackupBegin;
+import io.swarmd.api.v1.GetPolicyRequest;
 import io.swarmd.swarmd.flags.InvalidOption;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,6 +42,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,6 +107,10 @@ class BackupTest {
     return swarm.control(manager).listResources(ListResourcesRequest.getDefaultInstance()).getResourcesList();
   }
 
+  private AccessGrpc.AccessBlockingStub access(String manager) {
+    return AccessGrpc.newBlockingStub(swarm.control(manager).getChannel());
+  }
+
   private List<Node> nodes(String manager) {
     return swarm.control(manager).listNodes(ListNodesRequest.getDefaultInstance()).getNodesList();
   }
@@ -147,7 +156,8 @@ class BackupTest {
     Cluster after = swarm.cluster("r1");
     assertThat(after.getId()).isEqualTo(before.getId());
     assertThat(after.getRootCa()).isEqualTo(before.getRootCa());
-    assertThat(resources("r1")).containsExactly(car);
+    assertThat(resources("r1")).filteredOn(resource -> resource.getKind().equals(car.getKind())).containsExactly(car);
+    assertThat(access("r1").getPolicy(GetPolicyRequest.getDefaultInstance()).getPolicy()).isEqualTo(policy);
     assertThat(swarm.control("r1").listVolumes(ListVolumesRequest.getDefaultInstance()).getVolumesList())
         .extracting(Volume::getId, Volume::getSpec).containsExactly(tuple(data.getId(), data.getSpec()));
     await().atMost(PATIENCE).ignoreExceptions().until(() -> nodes("r1").size() == nodesBefore.size() + 1);
@@ -160,7 +170,8 @@ class BackupTest {
     swarm.stop("r1");
     swarm.start("r1");
     await().atMost(PATIENCE).ignoreExceptions().until(() -> services("r1").equals(restored));
-    assertThat(resources("r1")).containsExactly(car);
+    assertThat(resources("r1")).filteredOn(resource -> resource.getKind().equals(car.getKind())).containsExactly(car);
+    assertThat(access("r1").getPolicy(GetPolicyRequest.getDefaultInstance()).getPolicy()).isEqualTo(policy);
     await().atMost(PATIENCE).ignoreExceptions().until(() -> nodes("r1").stream()
         .filter(node -> node.getStatus().getState() == NodeStatus.State.READY).count() == 2);
   }
