@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The docker command line under an access policy. All tests share one daemon, and leave its policy and the stack pay as they are. */
+/** The docker command line under an access policy. The tests share one daemon, and leave its policy and services as they were. */
 @Timeout(180)
 class DockerWithPolicyTest {
 
@@ -111,8 +111,8 @@ class DockerWithPolicyTest {
   }
 
   private static List<String> client(String program, String user) {
-    return List.of(program, "-H", port, "--tlsverify", "--tlscacert", file("ca.pem"), "--tlscert", file(user + ".pem"), "--tlskey",
-        file(user + "-key.pem"));
+    return List.of(program, "-H", port, "--tlsverify", "--tlscacert", file("ca.pem"), "--tlscert", file(user + ".pem"),
+        "--tlskey", file(user + "-key.pem"));
   }
 
   private static CommandResult as(String user, String command) {
@@ -127,8 +127,8 @@ class DockerWithPolicyTest {
   private static CommandResult onMachine(String user, DockerDrivenNode at, String command) {
     Tools.need("setpriv");
     assumeTrue(isRoot(), "needs root");
-    return run(List.of("setpriv", "--reuid", user, "--regid", "daemon", "--clear-groups", "docker", "--config", "/nonexistent", "-H",
-        "unix://" + at.socket()), command);
+    return run(List.of("setpriv", "--reuid", user, "--regid", "daemon", "--clear-groups", "docker", "--config", "/nonexistent",
+        "-H", "unix://" + at.socket()), command);
   }
 
   private static CommandResult withToken(String token, String command, String... flags) throws IOException {
@@ -170,7 +170,8 @@ class DockerWithPolicyTest {
       run(alice, "service scale -d shop_web=2").orFail();
       // Managers write the state of an update, and docker does not repeat a command that came between.
       for (String change : List.of("service update -d --image shop:2 shop_web", "service rollback -d shop_web")) {
-        await().pollDelay(Duration.ZERO).until(() -> run(alice, change), done -> !done.err().contains("out of sequence")).orFail();
+        await().pollDelay(Duration.ZERO).until(() -> run(alice, change), done -> !done.err().contains("out of sequence"))
+            .orFail();
       }
       assertThat(run(alice, "inspect shop_web").orFail()).contains("PASSWORD=hidden", "\"Replicas\": 2");
       assertThat(run(alice, "service ls --format {{.Name}},{{.Image}}").orFail()).isEqualTo("shop_web,shop:1");
@@ -223,7 +224,8 @@ class DockerWithPolicyTest {
   void memberRunsNoPrivilegedCommand() throws IOException {
     node.output("service", "create", "-d", "--name", "shop_job", "shop:1");
     try {
-      assertThat(ask("shop.sock", "POST /containers/" + container("shop_job") + "/exec", "{\"privileged\":true,\"Cmd\":[\"id\"]}"))
+      assertThat(ask("shop.sock", "POST /containers/" + container("shop_job") + "/exec",
+          "{\"privileged\":true,\"Cmd\":[\"id\"]}"))
           .startsWith("HTTP/1.1 403").contains("may not run a command with --privileged");
     } finally {
       node.output("service", "rm", "shop_job");
@@ -248,7 +250,8 @@ class DockerWithPolicyTest {
     try (InputStream events = send("shop.sock", "GET /events", "")) {
       assertThat(new String(events.readNBytes(12), StandardCharsets.UTF_8)).isEqualTo("HTTP/1.1 200");
       apply(node, policy.toBuilder().removeTeams(0).clearTokens().build());
-      assertThat(as("alice", "service ls").refusal()).isEqualTo(REFUSED + "user alice has no role in the access policy of this cluster");
+      assertThat(as("alice", "service ls").refusal())
+          .isEqualTo(REFUSED + "user alice has no role in the access policy of this cluster");
       assertThat(new String(events.readAllBytes(), StandardCharsets.UTF_8)).as("the stream ends").doesNotContain("Actor");
     } finally {
       apply(node, policy);
@@ -284,8 +287,8 @@ class DockerWithPolicyTest {
       viewerOnlyReads();
       assertThat(as("alice", "swarm join-token -q worker").orFail()).startsWith("SWMTKN");
       assertThat(ask("shop.sock", "GET /services", "")).startsWith("HTTP/1.1 403");
-      await().untilAsserted(() -> assertThat(withToken(TOKEN, "service ls", "--tlsverify", "--tlscacert", file("ca.pem")).refusal())
-          .doesNotContain(REFUSED));
+      await().untilAsserted(() -> assertThat(withToken(TOKEN, "service ls", "--tlsverify", "--tlscacert", file("ca.pem"))
+          .refusal()).doesNotContain(REFUSED));
     } finally {
       apply(node, policy);
       await().until(() -> ask("shop.sock", "GET /services", "").startsWith("HTTP/1.1 200"));
@@ -297,7 +300,8 @@ class DockerWithPolicyTest {
     assertThat(ask("view.sock", "GET /v1.24/services", "")).contains("pay_web", "traefik.enable").doesNotContain("hidden");
     for (String path : List.of("/_ping", "/version", "/info", "/networks?filters=%7B%22scope%22:%5B%22swarm%22%5D%7D", "/tasks",
         "/nodes", "/nodes/alpha", "/events?since=1&until=2")) {
-      assertThat(ask("view.sock", "GET /v1.24" + path, "")).as(path).startsWith("HTTP/1.1 200").doesNotContain("hidden", "SWMTKN");
+      assertThat(ask("view.sock", "GET /v1.24" + path, "")).as(path).startsWith("HTTP/1.1 200")
+          .doesNotContain("hidden", "SWMTKN");
     }
     for (String call : List.of("POST /services/create", "DELETE /services/pay_web", "GET /swarm", "GET /services/pay_web/logs")) {
       assertThat(ask("view.sock", call, "")).as(call).startsWith("HTTP/1.1 403");

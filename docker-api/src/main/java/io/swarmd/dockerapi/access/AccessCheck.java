@@ -28,8 +28,8 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * The one check of all requests to the Docker API (teams sheet, 4.2). Only an admin's request, and a ping, gets past it. The others
- * are answered here, by handlers that cannot reach this node's Engine.
+ * The one check of all requests to the Docker API (teams sheet, 4.2). Only an admin's request, and a ping, gets past it. The
+ * others are answered here, by handlers that cannot reach this node's Engine.
  */
 public final class AccessCheck extends Handler.Abstract {
 
@@ -85,7 +85,8 @@ public final class AccessCheck extends Handler.Abstract {
       audit(request, path, refused);
       return forOthers.refuse(request, refused, response, callback);
     }
-    if (!caller.user().getOwnsMachine()) {
+    // A join may bring a policy, and its client should still get the answer.
+    if (!caller.user().getOwnsMachine() && !path.equals("/swarm/join")) {
       remember(caller, request, response);
     }
     return RequestUser.during(request, () -> caller.rights().admin() ? ofAdmin(request, response, callback)

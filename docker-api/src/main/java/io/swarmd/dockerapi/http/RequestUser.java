@@ -18,8 +18,8 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 
 /**
- * The user of a request (teams sheet, 4.1). One of the first handlers finds out who it is and {@linkplain #set sets} it. Routes and
- * their streams then have it as {@link CallingUser#current()}, where {@code Managers.forUsers()} reads it.
+ * The user of a request (teams sheet, 4.1). One of the first handlers finds out who it is and {@linkplain #set sets} it.
+ * Routes and their streams then have it as {@link CallingUser#current()}, where {@code Managers.forUsers()} reads it.
  */
 public final class RequestUser {
 

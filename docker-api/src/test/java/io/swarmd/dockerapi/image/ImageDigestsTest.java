@@ -13,10 +13,17 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.AccessGrpc;
+import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.DescribeImageRequest;
 import io.swarmd.api.v1.DescribeImageResponse;
+import io.swarmd.api.v1.GetPolicyRequest;
+import io.swarmd.api.v1.GetPolicyResponse;
 import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.ImagesGrpc;
+import io.swarmd.api.v1.Team;
+import io.swarmd.api.v1.User;
+import io.swarmd.dockerapi.EngineApi;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.HttpEndpoint;
@@ -25,6 +32,7 @@ import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.dockerapi.http.UnixRequest;
 import io.swarmd.dockerapi.local.LocalEngine;
 import io.swarmd.dockerapi.swarm.NodeLife;
+import io.swarmd.dockerapi.system.Program;
 import io.swarmd.model.service.ServiceOption;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
@@ -74,6 +82,15 @@ class ImageDigestsTest {
     }
   }
 
+  private static final class OneTeam extends AccessGrpc.AccessImplBase {
+    @Override
+    public void getPolicy(GetPolicyRequest request, StreamObserver<GetPolicyResponse> answer) {
+      answer.onNext(GetPolicyResponse.newBuilder()
+          .setPolicy(AccessPolicy.newBuilder().addTeams(Team.newBuilder().setName("shop"))).build());
+      answer.onCompleted();
+    }
+  }
+
   private record Manager(Channel channel) implements NodeLife {
     @Override
     public Standing standing() {
@@ -104,7 +121,7 @@ class ImageDigestsTest {
   void start() throws IOException {
     directory = Files.createTempDirectory("api");
     String name = InProcessServerBuilder.generateName();
-    server = InProcessServerBuilder.forName(name).addService(new Images()).build().start();
+    server = InProcessServerBuilder.forName(name).addService(new Images()).addService(new OneTeam()).build().start();
     channel = InProcessChannelBuilder.forName(name).build();
     engine = HttpEndpoint.start(at("engine"), new Routes()
         .get("/_ping", call -> new Reply.Text(200, "OK", Map.of()))
@@ -200,6 +217,25 @@ class ImageDigestsTest {
     registry.put("private/web:1", "sha256:new");
     assertThat(find("private/web:1")).contains("sha256:new");
     assertThat(asked).containsExactly("private/web:1 with login");
+  }
+
+  @Test
+  void aMemberGetsNeitherTheClustersLoginNorImagesOfNodes() throws IOException {
+    local.put("myapp:1", false);
+    onNode("m1/myapp:1", "sha256:built", false);
+    onNode("/myapp:1", "sha256:built", false);
+    registry.put("private/web:1", "sha256:new");
+    api.close();
+    HttpEndpoint.Listener ofTeam = new HttpEndpoint.Listener.Limited((HttpEndpoint.Listener.Unix) at("s").getFirst(),
+        User.newBuilder().setWay(User.Way.TEAM_TASK).setName("shop").build());
+    EngineApi whole = EngineApi.start(List.of(ofTeam), new Program("1", "m1", "x86_64", "6", "Linux", 1, 1, directory.toString()),
+        new Manager(channel), LocalEngine.at("unix://" + directory.resolve("engine")));
+    try (whole) {
+      assertThat(find("private/web:1")).contains("sha256:new");
+      assertThat(find("myapp:1")).startsWith("HTTP/1.1 401");
+      assertThat(asked).containsExactly("private/web:1 with e30=", "myapp:1 with e30=");
+      assertThat(new UnixRequest(directory.resolve("s")).ask("GET /images/myapp:1/json")).startsWith("HTTP/1.1 404");
+    }
   }
 
   @Test

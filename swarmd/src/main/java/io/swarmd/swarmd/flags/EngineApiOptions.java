@@ -29,7 +29,8 @@ public final class EngineApiOptions {
   @Option(names = "--listen-engine-api", paramLabel = "ADDRESS",
       description = "Where the docker command line reaches this node: unix:///PATH, fd:// for a socket of systemd, or "
           + "tcp://HOST:PORT with --tlsverify; may be repeated. unix:///PATH,role=viewer only reads, and "
-          + "unix:///PATH,team=NAME has the rights of that team. Without a cluster the node then waits for 'docker swarm init' or 'join'")
+          + "unix:///PATH,team=NAME has the rights of that team. Without a cluster the node then "
+          + "waits for 'docker swarm init' or 'join'")
   List<String> listen = List.of();
 
   @Option(names = "--engine-api-group", paramLabel = "GROUP",
@@ -96,7 +97,7 @@ public final class EngineApiOptions {
     for (String address : listen) {
       if (limited(address).isPresent() && listen.stream().filter(other -> place(opened(other)).equals(place(opened(address))))
           .count() > 1) {
-        throw new InvalidOption("--listen-engine-api: " + opened(address) + " is given twice: give each socket a path of its own");
+        throw new InvalidOption("--listen-engine-api: " + opened(address) + " is given twice: each socket needs its own path");
       }
     }
   }
