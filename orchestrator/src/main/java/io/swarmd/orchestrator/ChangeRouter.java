@@ -1,6 +1,7 @@
 package io.swarmd.orchestrator;
 
 import io.swarmd.api.Node;
+import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
@@ -20,6 +21,7 @@ import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
+import io.swarmd.store.access.Teams;
 import java.time.Instant;
 
 /** Finds the slots and services that a committed change affects. A changed task affects only its own slot. */
@@ -41,6 +43,11 @@ final class ChangeRouter {
         case Task task -> task(task, change, committed.after(), now);
         case Service service -> service(service, change, committed.after(), now);
         case Node node -> node(node, change, committed.after(), now);
+        case Resource policy when Teams.changesPolicy(change) -> {
+          // Teams may have other nodes now.
+          state.globals().forEach(work()::wantService);
+          rebalancer.policyChanged(now);
+        }
         default -> { }
       }
     }

@@ -23,6 +23,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.access.Teams;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -115,7 +116,8 @@ final class JobReconciler {
   private void onNode(Service job, Slot slot, Collection<Task> tasks, StoreView view, Instant now) {
     Optional<Node> node = view.get(Table.NODE, slot.nodeId());
     NodeJobPlan plan = NodeJobPlan.of(node, tasks, Iteration.of(job),
-        ServiceConstraints.of(job.getSpec().getTask()), task -> mayRestart(job, task), this::waiting);
+        ServiceConstraints.of(job.getSpec().getTask()).and(Teams.constraints(job, view)),
+        task -> mayRestart(job, task), this::waiting);
     List<Unit.Write> writes = removal(job, plan.remove());
     writes.addAll(Writes.desire(plan.shutDown(), TaskState.SHUTDOWN));
     if (plan.create()) {

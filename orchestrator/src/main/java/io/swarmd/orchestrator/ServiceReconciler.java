@@ -1,8 +1,10 @@
 package io.swarmd.orchestrator;
 
+import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.schedule.PresentService;
@@ -27,6 +29,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.access.Teams;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -152,7 +155,10 @@ final class ServiceReconciler {
 
   private void global(Service service, Collection<Task> tasks, StoreView view, Instant now) {
     String id = service.getId();
-    GlobalPlan plan = SetPlans.global(service, view.all(Table.NODE), tasks, slot -> slots.updatable(service, slot));
+    // Tasks on nodes that are left out are shut down, as those on removed nodes are.
+    List<Node> nodes = view.all(Table.NODE).stream().filter(new ServiceConstraints(Teams.constraints(service, view))::met)
+        .toList();
+    GlobalPlan plan = SetPlans.global(service, nodes, tasks, slot -> slots.updatable(service, slot));
     fill(service, 0, plan.create().stream().map(node -> Slot.onNode(id, node)).toList(), view, now);
     plan.shutDown().forEach((node, stopping) ->
         launch(Slot.onNode(id, node), Writes.desire(stopping, TaskState.SHUTDOWN)));

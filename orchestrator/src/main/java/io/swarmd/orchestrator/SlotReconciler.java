@@ -27,6 +27,7 @@ import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.access.Teams;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -139,7 +140,8 @@ final class SlotReconciler {
       return;
     }
     boolean comesBack = !NodeFitness.paused(node.get())
-        && ServiceConstraints.of(SlotVersions.of(service, slot, 0).getSpec().getTask()).met(node.get());
+        && ServiceConstraints.of(SlotVersions.of(service, slot, 0).getSpec().getTask()).and(Teams.constraints(service, view))
+            .met(node.get());
     restart(service, slot, comesBack ? plan : new RestartPlan(failed, Optional.empty()), younger, view, now);
   }
 
@@ -175,8 +177,8 @@ final class SlotReconciler {
   private void followNode(Service service, Slot slot, Collection<Task> tasks, StoreView view, Instant now) {
     Service version = SlotVersions.of(service, slot, 0);
     NodePlan plan = NodePlan.of(view.get(Table.NODE, slot.nodeId()), tasks,
-        ServiceConstraints.of(version.getSpec().getTask()), new TaskDrift(service, id -> view.get(Table.NODE, id)),
-        service.getWaitsForOthers(), all -> updatable(service, all));
+        ServiceConstraints.of(version.getSpec().getTask()).and(Teams.constraints(service, view)),
+        new TaskDrift(service, id -> view.get(Table.NODE, id)), service.getWaitsForOthers(), all -> updatable(service, all));
     List<Unit.Write> writes = new ArrayList<>(Writes.desire(plan.shutDown(), TaskState.SHUTDOWN));
     plan.delete().stream().map(Writes::delete).forEach(writes::add);
     if (plan.create()) {

@@ -71,7 +71,7 @@ public final class TaskOrchestrator implements ControlLoop {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.NODE, Table.SERVICE, Table.TASK).lookingUp(Table.CLUSTER, Table.RESOURCE, Table.EXTENSION);
+    return Interest.in(Table.NODE, Table.SERVICE, Table.TASK, Table.RESOURCE).lookingUp(Table.CLUSTER, Table.EXTENSION);
   }
 
   @Override

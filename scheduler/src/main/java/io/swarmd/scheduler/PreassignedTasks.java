@@ -1,6 +1,7 @@
 package io.swarmd.scheduler;
 
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.Team;
 import io.swarmd.scheduler.filter.Filters;
 import io.swarmd.scheduler.filter.Filters.Reason;
 import io.swarmd.scheduler.host.Host;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Tasks created for a certain node, until they fit there. They are checked when they are added and when their node changes. */
@@ -24,6 +26,7 @@ final class PreassignedTasks {
 
   private final Hosts hosts;
   private final Volumes volumes;
+  private final Function<Task, Optional<Team>> teams;
   private final Map<String, Task> byId = new HashMap<>();
   private final Map<String, Map<String, Task>> byNode = new HashMap<>();
   private final Set<String> changedNodes = new LinkedHashSet<>();
@@ -31,7 +34,8 @@ final class PreassignedTasks {
   private long position;
   private long volumePosition;
 
-  PreassignedTasks(Hosts hosts, Volumes volumes) {
+  PreassignedTasks(Hosts hosts, Volumes volumes, Function<Task, Optional<Team>> teams) {
+    this.teams = teams;
     this.hosts = hosts;
     this.volumes = volumes;
   }
@@ -92,6 +96,6 @@ final class PreassignedTasks {
     if (filters.size() >= MAX_FILTERS) {
       filters.clear();
     }
-    return filters.computeIfAbsent(GroupKey.of(task), key -> Filters.of(task, volumes));
+    return filters.computeIfAbsent(GroupKey.of(task), key -> Filters.of(task, volumes, teams.apply(task)));
   }
 }

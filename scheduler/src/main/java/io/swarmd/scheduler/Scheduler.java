@@ -2,12 +2,17 @@ package io.swarmd.scheduler;
 
 import io.swarmd.api.GenericResource;
 import io.swarmd.api.Node;
+import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeAttachment;
+import io.swarmd.api.v1.Team;
+import io.swarmd.model.access.Policy;
+import io.swarmd.model.access.QuotaUse;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.resource.GenericResources;
@@ -35,6 +40,7 @@ import io.swarmd.store.Outcome;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.access.Teams;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,6 +50,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +73,11 @@ public final class Scheduler implements ControlLoop {
   private WaitingTasks waiting;
   private PreassignedTasks preassigned;
   private StickyTasks sticky;
+  private Quotas quotas;
+  /** The stored access policy that all decisions go by. */
+  private Optional<Resource> policy = Optional.empty();
+  /** The state of the present call, which says whose a task is. */
+  private StoreView current;
   /** The tasks that are being written, with the version that was decided on. */
   private final Map<String, Long> inFlight = new HashMap<>();
   /** Tasks whose write failed although they have not changed. */
@@ -91,6 +103,8 @@ public final class Scheduler implements ControlLoop {
   @Override
   public List<Unit> start(StoreView snapshot, Instant now) {
     reset();
+    current = snapshot;
+    policy = snapshot.get(Table.RESOURCE, Policy.ID);
     snapshot.all(Table.NODE).forEach(hosts::describe);
     snapshot.all(Table.VOLUME).forEach(volumes::describe);
     sticky.start(snapshot);
@@ -100,19 +114,29 @@ public final class Scheduler implements ControlLoop {
 
   @Override
   public List<Unit> onCommit(ChangeSet committed, Instant now) {
-    committed.changes().forEach(change -> take(change, now));
+    current = committed.after();
+    boolean teamsChanged = false;
+    for (Change<?> change : committed.changes()) {
+      take(change, now);
+      teamsChanged |= Teams.changesPolicy(change) || policy.isPresent() && Teams.changesOwner(change, current);
+    }
+    if (teamsChanged) {
+      countAnew(now);
+    }
     retryFailed(committed.after(), now);
     return decide(committed.after(), now);
   }
 
   @Override
   public List<Unit> onTimer(StoreView snapshot, Instant now) {
+    current = snapshot;
     retryFailed(snapshot, now);
     return decide(snapshot, now);
   }
 
   @Override
   public List<Unit> onOutcome(Unit unit, Outcome outcome, StoreView snapshot, Instant now) {
+    current = snapshot;
     Long decidedOn = inFlight.remove(unit.key());
     if (decidedOn != null) {
       settle(unit.key(), decidedOn, outcome, snapshot, now);
@@ -128,8 +152,7 @@ public final class Scheduler implements ControlLoop {
   private void reset() {
     hosts = new Hosts();
     volumes = new Volumes(hosts);
-    waiting = new WaitingTasks(hosts, volumes);
-    preassigned = new PreassignedTasks(hosts, volumes);
+    forgetTeams();
     sticky = new StickyTasks(hosts, volumes);
     inFlight.clear();
     toRetry.clear();
@@ -137,8 +160,77 @@ public final class Scheduler implements ControlLoop {
     units = new ArrayList<>();
   }
 
+  private void forgetTeams() {
+    waiting = new WaitingTasks(hosts, volumes, this::teamOf);
+    preassigned = new PreassignedTasks(hosts, volumes, this::teamOf);
+    quotas = new Quotas();
+  }
+
+  /** The policy or the owner of a service has changed. Tasks that are being placed keep counting. */
+  private void countAnew(Instant now) {
+    policy = current.get(Table.RESOURCE, Policy.ID);
+    forgetTeams();
+    for (Task task : current.all(Table.TASK)) {
+      Standing standing = Standing.of(task);
+      if (standing == Standing.PLACED) {
+        count(task);
+      } else if (inFlight.containsKey(task.getId())) {
+        hosts.chargeOf(task.getId()).flatMap(charge -> limitedTeamOf(task)).ifPresent(team -> quotas.count(team, task));
+      } else if (standing == Standing.WAITING || standing == Standing.PRESET) {
+        observe(task, now);
+      }
+    }
+  }
+
+  private Optional<Team> teamOf(Task task) {
+    return policy.isEmpty() ? Optional.empty() : Teams.of(task, current);
+  }
+
+  private Optional<Team> limitedTeamOf(Task task) {
+    return teamOf(task).filter(QuotaUse::isLimited);
+  }
+
+  private void count(Task placed) {
+    limitedTeamOf(placed).ifPresent(team -> {
+      if (Teams.counts(placed, current)) {
+        quotas.count(team, placed);
+      } else {
+        quotas.remove(placed.getId());
+      }
+    });
+  }
+
+  /** Whether the task's team has room for it. If not, the task is held back with the reason. */
+  private boolean admit(Task task, Instant now) {
+    Optional<Team> team = limitedTeamOf(task);
+    Optional<String> refusal = team.flatMap(limited -> quotas.refusal(limited, task));
+    if (refusal.isEmpty()) {
+      return true;
+    }
+    forget(task.getId());
+    if (task.getStatus().getErr().equals(refusal.get())) {
+      quotas.hold(team.get(), task, refusal.get());
+    } else {
+      setError(task, refusal.get(), now);
+    }
+    return false;
+  }
+
+  /** Tasks that are to stop count only while their node is up. */
+  private void countOn(Change<?> node) {
+    boolean same = node instanceof Change.Updated<?> updated
+        && NodeFitness.down((Node) updated.old()) == NodeFitness.down((Node) node.object());
+    if (!same) {
+      current.find(Index.TASK_BY_NODE, node.id()).stream().filter(task -> Standing.of(task) == Standing.PLACED)
+          .forEach(this::count);
+    }
+  }
+
   private void take(Change<?> change, Instant now) {
     sticky.take(change);
+    if (policy.isPresent() && change.object() instanceof Node) {
+      countOn(change);
+    }
     switch (change.object()) {
       case Node node when change instanceof Change.Deleted<?> -> hosts.remove(node.getId());
       case Node node -> hosts.describe(node);
@@ -197,6 +289,7 @@ public final class Scheduler implements ControlLoop {
     boolean isPreassigned = hosts.chargeOf(placed.getId()).map(Charge::preset).orElse(false);
     hosts.charge(placed.getNodeId(), Charge.of(placed, isPreassigned));
     volumes.observe(placed);
+    count(placed);
   }
 
   private void forget(String taskId) {
@@ -206,6 +299,9 @@ public final class Scheduler implements ControlLoop {
     toRetry.remove(taskId);
     hosts.release(taskId);
     volumes.release(taskId);
+    if (policy.isPresent()) {
+      quotas.remove(taskId);
+    }
   }
 
   /** Failures of preassigned tasks do not count, as no other node would do. */
@@ -244,6 +340,17 @@ public final class Scheduler implements ControlLoop {
   }
 
   private List<Unit> decide(StoreView view, Instant now) {
+    decideWaiting(view, now);
+    for (List<String> released = quotas.release(); !released.isEmpty(); released = quotas.release()) {
+      released.forEach(id -> view.get(Table.TASK, id).ifPresent(task -> observe(task, now)));
+      decideWaiting(view, now);
+    }
+    List<Unit> decided = units;
+    units = new ArrayList<>();
+    return decided;
+  }
+
+  private void decideWaiting(StoreView view, Instant now) {
     for (Task task : preassigned.toDecide()) {
       hosts.find(task.getNodeId()).filter(Host::present).ifPresent(host -> decidePreassigned(task, host, view, now));
     }
@@ -252,9 +359,6 @@ public final class Scheduler implements ControlLoop {
     for (Group group : waiting.toDecide()) {
       decideGroup(group, view, now);
     }
-    List<Unit> decided = units;
-    units = new ArrayList<>();
-    return decided;
   }
 
   /** The service became sticky or ceased to be, so other rules hold for its waiting tasks. */
@@ -276,8 +380,11 @@ public final class Scheduler implements ControlLoop {
       // Every update passes through this, and clients would show it as a failure.
       case Destination.Occupied occupied -> setError(task, "", now);
       case Destination.Home home -> hosts.find(home.nodeId()).filter(Host::present).ifPresent(host ->
-          home.refusal(task, host, volumes).ifPresentOrElse(error -> setError(task, error, now),
-              () -> place(task, Decision.assign(task, host, volumes, now), true, view)));
+          home.refusal(task, host, volumes, teamOf(task)).ifPresentOrElse(error -> setError(task, error, now), () -> {
+            if (admit(task, now)) {
+              place(task, Decision.assign(task, host, volumes, now), true, view);
+            }
+          }));
     }
   }
 
@@ -291,7 +398,9 @@ public final class Scheduler implements ControlLoop {
     Optional<String> refusal = preassigned.refusal(task, host);
     if (refusal.isEmpty()) {
       preassigned.remove(task.getId());
-      place(task, Decision.confirm(task, host, volumes, now), true, view);
+      if (admit(task, now)) {
+        place(task, Decision.confirm(task, host, volumes, now), true, view);
+      }
       return;
     }
     String advice = StartFirst.advice(task, view);
@@ -306,6 +415,9 @@ public final class Scheduler implements ControlLoop {
     group.catchUp(now);
     for (Optional<Group.Match> next = group.next(); next.isPresent(); next = group.next()) {
       Group.Match match = next.get();
+      if (!admit(match.task(), now)) {
+        continue;
+      }
       place(match.task(), Decision.assign(match.task(), match.host(), volumes, now), false, view);
       waiting.decided(match.task());
       group.placed(match);
@@ -320,8 +432,12 @@ public final class Scheduler implements ControlLoop {
     Node seen = hosts.find(after.getNodeId()).orElseThrow().node();
     hosts.charge(after.getNodeId(), Charge.of(after, isPreassigned));
     volumes.observe(after);
-    propose(sticky.decisionOf(before.getId()).map(slot -> slot.guard(Decision.placement(slot.placed(after), seen), seen, view))
-        .orElseGet(() -> Decision.placement(after, seen)), before);
+    Optional<Team> team = teamOf(before);
+    team.filter(QuotaUse::isLimited).ifPresent(limited -> quotas.count(limited, after));
+    Predicate<StoreView> sameTeam = head -> Teams.of(before, head).equals(team);
+    propose(sticky.decisionOf(before.getId())
+        .map(slot -> slot.guard(Decision.placement(slot.placed(after), seen, sameTeam), seen, view))
+        .orElseGet(() -> Decision.placement(after, seen, sameTeam)), before);
   }
 
   /**
@@ -382,11 +498,11 @@ public final class Scheduler implements ControlLoop {
           .build();
     }
 
-    /** The write fails if the node or a volume has changed, as the task may not fit there any more. */
-    static Unit placement(Task placed, Node seen) {
+    /** The write fails if the node, the team or a volume has changed, as the task may not fit there any more. */
+    static Unit placement(Task placed, Node seen, Predicate<StoreView> sameTeam) {
       List<Unit.Write> writes = new ArrayList<>();
       writes.add(new Unit.Require("node is available for new tasks and as it was when it was chosen",
-          view -> view.get(Table.NODE, seen.getId())
+          view -> sameTeam.test(view) && view.get(Table.NODE, seen.getId())
               .filter(node -> ReadyFilter.ready(node) && sameForFilters(seen, node)).isPresent()));
       writes.add(new Unit.Update<>(Table.TASK, placed));
       placed.getVolumesList().stream().map(VolumeAttachment::getId).distinct().forEach(id ->

@@ -43,6 +43,7 @@ public final class MemberRules {
     Plan plan = PLANS.get(spec.getDescriptorForType());
     Member member = new Member(policy, team, objects, spec instanceof ServiceSpec own ? own : ServiceSpec.getDefaultInstance());
     return (plan == null ? Optional.of("have a " + spec.getDescriptorForType().getName()) : refusal(plan, spec, member))
+        .or(() -> spec instanceof ServiceSpec service ? QuotaRules.refusal(team, service) : Optional.empty())
         .map(what -> "team " + team.getName() + " may not " + what);
   }
 

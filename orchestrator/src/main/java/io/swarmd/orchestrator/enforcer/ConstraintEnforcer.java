@@ -6,6 +6,7 @@ import io.swarmd.api.NodeSpec.Availability;
 import io.swarmd.api.Resources;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
+import io.swarmd.model.access.TeamNodes;
 import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.container.TaskGpus;
 import io.swarmd.model.resource.Available;
@@ -19,6 +20,7 @@ import io.swarmd.store.Interest;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.access.Teams;
 import io.swarmd.store.control.Reconciler;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,12 +42,16 @@ public final class ConstraintEnforcer extends Reconciler<String> {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.NODE).lookingUp(Table.SERVICE, Table.TASK);
+    return Interest.in(Table.NODE, Table.SERVICE, Table.RESOURCE).lookingUp(Table.TASK);
   }
 
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
-    look(change.id());
+    if (change.object() instanceof Node) {
+      look(change.id());
+    } else if (Teams.changesPolicy(change) || Teams.changesOwner(change, after)) {
+      after.all(Table.NODE).forEach(node -> look(node.getId()));
+    }
   }
 
   @Override
@@ -94,13 +100,13 @@ public final class ConstraintEnforcer extends Reconciler<String> {
     return assigned.stream().filter(one -> !shared.contains(one)).toList();
   }
 
-  /** The constraints of the spec that the task's slot is to run. */
+  /** The constraints of the spec that the task's slot is to run, and those of its team. */
   private static ServiceConstraints constraints(Task task, StoreView view) {
     TaskSpec asking = view.get(Table.SERVICE, task.getServiceId())
         .map(service -> SlotVersions.isNewest(service, Slot.of(task), task.getTaskSet())
             ? service.getSpec().getTask() : service.getPreviousSpec().getTask())
         .orElse(task.getSpec());
-    return ServiceConstraints.of(asking);
+    return ServiceConstraints.of(asking).and(Teams.of(task, view).map(TeamNodes::constraints).orElse(List.of()));
   }
 
   private static boolean holds(Available left, Resources reserved, List<GenericResource> assigned) {

@@ -6,6 +6,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeFitness;
@@ -33,6 +34,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.access.Teams;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -104,6 +106,13 @@ public final class Rebalancer {
     withoutRoom.remove(nodeId);
     refusals.forEach((serviceId, nodes) -> {
       nodes.remove(nodeId);
+      soon(serviceId, now);
+    });
+  }
+
+  public void policyChanged(Instant now) {
+    refusals.forEach((serviceId, nodes) -> {
+      nodes.clear();
       soon(serviceId, now);
     });
   }
@@ -192,8 +201,10 @@ public final class Rebalancer {
       return;
     }
     Set<String> refused = refusals.getOrDefault(service.getId(), Set.of());
+    ServiceConstraints ofTeam = new ServiceConstraints(Teams.constraints(service, view));
     RebalancePlan plan = RebalancePlan.of(service, view.find(Index.TASK_BY_SERVICE, service.getId()),
-        view.all(Table.NODE), drift(service, view), id -> refused.contains(id) || leavesOut(service, id, view));
+        view.all(Table.NODE), drift(service, view),
+        id -> refused.contains(id) || leavesOut(service, id, view) || view.get(Table.NODE, id).filter(ofTeam::met).isEmpty());
     for (RebalancePlan.Move move : plan.moves()) {
       if (!work.inFlight(Slot.of(move.old())) && move.old().getTaskSet() == service.getRollout().getServingSet()) {
         begin(service, move, view, now);

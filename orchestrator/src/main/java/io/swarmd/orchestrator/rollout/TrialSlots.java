@@ -21,6 +21,7 @@ import io.swarmd.orchestrator.update.TaskEnd;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.access.Teams;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -71,7 +72,7 @@ record TrialSlots(Rollout.Trial trial, long all, long wanted, long up, List<Task
   }
 
   private static List<Node> nodes(Service service, StoreView view) {
-    ServiceConstraints constraints = ServiceConstraints.of(service.getSpec().getTask());
+    ServiceConstraints constraints = ServiceConstraints.of(service.getSpec().getTask()).and(Teams.constraints(service, view));
     return view.all(Table.NODE).stream().filter(node -> NodeFitness.holdsGlobalTasks(node) && constraints.met(node)).toList();
   }
 

@@ -18,6 +18,7 @@ import io.swarmd.model.task.TaskTime;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.access.Teams;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -103,7 +104,7 @@ public final class Readiness {
     }
 
     private long nodes() {
-      ServiceConstraints constraints = ServiceConstraints.of(service.getSpec().getTask());
+      ServiceConstraints constraints = ServiceConstraints.of(service.getSpec().getTask()).and(Teams.constraints(service, view));
       return view.all(Table.NODE).stream()
           .filter(node -> NodeFitness.holdsGlobalTasks(node) && !NodeFitness.paused(node) && constraints.met(node)).count();
     }

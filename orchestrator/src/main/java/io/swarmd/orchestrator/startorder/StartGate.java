@@ -41,7 +41,7 @@ public final class StartGate extends Reconciler<String> {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.SERVICE, Table.TASK, Table.NODE);
+    return Interest.in(Table.SERVICE, Table.TASK, Table.NODE).lookingUp(Table.RESOURCE);
   }
 
   @Override

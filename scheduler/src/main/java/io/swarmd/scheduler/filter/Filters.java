@@ -4,6 +4,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Platform;
 import io.swarmd.api.Resources;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.Team;
 import io.swarmd.model.constraint.Constraint;
 import io.swarmd.model.engine.EngineApi;
 import io.swarmd.model.engine.EngineNeed;
@@ -69,10 +70,16 @@ public final class Filters {
     return of(task, new Volumes(new Hosts()));
   }
 
+  /** For a task of no team. */
   public static Filters of(Task task, Volumes volumes) {
+    return of(task, volumes, Optional.empty());
+  }
+
+  public static Filters of(Task task, Volumes volumes, Optional<Team> team) {
     Optional<ClusterVolumeFilter> ofVolumes = ClusterVolumeFilter.of(task, volumes);
     return new Filters(Stream.<Optional<? extends Filter>>of(
         Optional.of(new ReadyFilter()),
+        team.map(TeamFilter::of),
         ResourceFilter.of(task),
         PluginFilter.of(task),
         ConstraintFilter.of(task),

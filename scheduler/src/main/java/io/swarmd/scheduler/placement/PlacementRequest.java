@@ -1,14 +1,20 @@
 package io.swarmd.scheduler.placement;
 
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.Team;
 import io.swarmd.model.placement.NodeRanking;
 import io.swarmd.scheduler.filter.Filters;
 import io.swarmd.scheduler.volume.Volumes;
+import java.util.Optional;
 
 /** What tasks that are alike need of a host, and which hosts are best for them. */
 record PlacementRequest(Filters filters, NodeRanking ranking) {
 
   static PlacementRequest of(Task example, Volumes volumes) {
-    return new PlacementRequest(Filters.of(example, volumes), NodeRanking.of(example));
+    return of(example, volumes, Optional.empty());
+  }
+
+  static PlacementRequest of(Task example, Volumes volumes, Optional<Team> team) {
+    return new PlacementRequest(Filters.of(example, volumes, team), NodeRanking.of(example));
   }
 }

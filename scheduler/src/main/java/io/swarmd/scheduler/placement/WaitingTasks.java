@@ -1,6 +1,7 @@
 package io.swarmd.scheduler.placement;
 
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.Team;
 import io.swarmd.scheduler.host.Hosts;
 import io.swarmd.scheduler.volume.Volumes;
 import java.util.ArrayList;
@@ -9,7 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * The tasks that wait for a node, in groups of equal tasks. Empty groups that have checked all hosts are kept for a while, as
@@ -25,6 +28,7 @@ public final class WaitingTasks {
 
   private final Hosts hosts;
   private final Volumes volumes;
+  private final Function<Task, Optional<Team>> teams;
   private final LinkedHashMap<HostsByLoad.Key, HostsByLoad> orders = new LinkedHashMap<>(16, 0.75f, true);
   private final Map<String, Group> byTask = new HashMap<>();
   private final Map<GroupKey, Group> busy = new LinkedHashMap<>();
@@ -38,7 +42,14 @@ public final class WaitingTasks {
     this(hosts, new Volumes(hosts));
   }
 
+  /** For tasks of no team. */
   public WaitingTasks(Hosts hosts, Volumes volumes) {
+    this(hosts, volumes, task -> Optional.empty());
+  }
+
+  /** @param teams finds a task's team; the answer must stay the same for each service */
+  public WaitingTasks(Hosts hosts, Volumes volumes, Function<Task, Optional<Team>> teams) {
+    this.teams = teams;
     this.hosts = hosts;
     this.volumes = volumes;
   }
@@ -51,7 +62,7 @@ public final class WaitingTasks {
     if (group == null) {
       group = idle.remove(key);
       if (group == null) {
-        group = new Group(key, hosts, PlacementRequest.of(task, volumes), this::hostsByLoad);
+        group = new Group(key, hosts, PlacementRequest.of(task, volumes, teams.apply(task)), this::hostsByLoad);
       }
       busy.put(key, group);
     }

@@ -2,6 +2,7 @@ package io.swarmd.scheduler.sticky;
 
 import io.swarmd.api.Node;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.Team;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.sticky.SlotHome;
@@ -39,9 +40,9 @@ public sealed interface Destination {
     }
 
     /** The task's error; empty if it fits. */
-    public Optional<String> refusal(Task task, Host host, Volumes volumes) {
+    public Optional<String> refusal(Task task, Host host, Volumes volumes, Optional<Team> team) {
       // Its own node need not be able to copy.
-      Filters filters = Filters.of(Sticky.STAY.in(task), volumes);
+      Filters filters = Filters.of(Sticky.STAY.in(task), volumes, team);
       int failed = filters.firstFailed(host);
       if (failed < 0) {
         return Optional.empty();

@@ -21,6 +21,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.access.Teams;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -87,7 +88,7 @@ public final class CapacityService extends CapacityGrpc.CapacityImplBase {
   static List<NodeCapacity> capacities(StoreView view, Collection<Node> nodes) {
     Map<Kind, List<Task>> tasks = waiting(view);
     Hosts hosts = hosts(view, tasks.isEmpty() ? nodes : view.all(Table.NODE));
-    Map<String, List<WaitingKind>> waiting = byNode(tasks, Volumes.of(view, hosts));
+    Map<String, List<WaitingKind>> waiting = byNode(tasks, Volumes.of(view, hosts), view);
     return nodes.stream().map(Node::getId).sorted().flatMap(id -> hosts.find(id).stream())
         .map(host -> capacity(host, waiting)).toList();
   }
@@ -123,10 +124,10 @@ public final class CapacityService extends CapacityGrpc.CapacityImplBase {
   }
 
   /** By the only node that the tasks may run on; the key is empty for any node. */
-  private static Map<String, List<WaitingKind>> byNode(Map<Kind, List<Task>> waiting, Volumes volumes) {
+  private static Map<String, List<WaitingKind>> byNode(Map<Kind, List<Task>> waiting, Volumes volumes, StoreView view) {
     Map<String, List<WaitingKind>> byNode = new HashMap<>();
     waiting.forEach((kind, tasks) -> byNode.computeIfAbsent(kind.node, node -> new ArrayList<>())
-        .add(new WaitingKind(Filters.of(tasks.getFirst(), volumes), tasks.size())));
+        .add(new WaitingKind(Filters.of(tasks.getFirst(), volumes, Teams.of(tasks.getFirst(), view)), tasks.size())));
     byNode.computeIfPresent("", (any, all) ->
         all.stream().sorted(Comparator.comparingInt(WaitingKind::tasks).reversed()).limit(MAX_KINDS).toList());
     return byNode;

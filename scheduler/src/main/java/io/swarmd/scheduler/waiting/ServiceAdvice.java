@@ -12,6 +12,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
+import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.WaitingReason;
 import io.swarmd.model.constraint.Constraint;
 import io.swarmd.model.constraint.KnownKeys;
@@ -46,6 +47,7 @@ import io.swarmd.scheduler.waiting.WaitingReasons.Refusals;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.access.Teams;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +68,7 @@ final class ServiceAdvice {
   private ServiceAdvice() {}
 
   static List<String> of(Service service, StoreView view) {
-    return Stream.of(onExecJobs(service, view), onScaling(service, view),
+    return Stream.of(TeamAdvice.of(service, view).stream(), onExecJobs(service, view), onScaling(service, view),
         onSchedule(service, view), onVolumes(service, view), onNodes(service, view).stream(),
         onNetworks(service, view).stream(), KnownKeys.spreadWarnings(service.getSpec().getTask().getPlacement()).stream(),
         RolloutText.advice(service).stream(), onStickyData(service, view))
@@ -227,11 +229,12 @@ final class ServiceAdvice {
       return contradiction;
     }
     Collection<Host> hosts = hosts(task, view).all().stream().filter(Host::present).toList();
-    Refusals refusals = Refusals.of(task, hosts, NO_VOLUMES);
+    Optional<Team> team = Teams.of(service, view);
+    Refusals refusals = Refusals.of(task, hosts, NO_VOLUMES, team);
     if (refusals.fitting() > 0) {
       return betweenMachines(task, hosts);
     }
-    return Refusals.of(plain, hosts, NO_VOLUMES).fitting() == 0 ? Optional.empty()
+    return Refusals.of(plain, hosts, NO_VOLUMES, team).fitting() == 0 ? Optional.empty()
         : Optional.of(text(refusals) + "; its tasks wait for one" + wayOut(task));
   }
 

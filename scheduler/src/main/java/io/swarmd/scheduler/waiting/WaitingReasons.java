@@ -4,10 +4,13 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.RefusingNode;
+import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.WaitingReason;
 import io.swarmd.api.v1.WaitingTask;
+import io.swarmd.model.access.QuotaUse;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.scheduler.Standing;
 import io.swarmd.scheduler.StartFirst;
@@ -18,8 +21,10 @@ import io.swarmd.scheduler.host.Hosts;
 import io.swarmd.scheduler.placement.GroupKey;
 import io.swarmd.scheduler.sticky.Destination;
 import io.swarmd.scheduler.volume.Volumes;
+import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.access.Teams;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -35,7 +40,11 @@ final class WaitingReasons {
 
   private record Alike(GroupKey key, String nodeId) {}
 
+  private static final WaitingTask ABOUT_TO_BE_PLACED =
+      WaitingTask.newBuilder().setText("a node suits; the task is about to be placed").build();
+
   private final StoreView view;
+  private Map<String, QuotaUse> uses = Map.of();
   private final Map<Alike, WaitingTask> known = new HashMap<>();
   private Optional<Hosts> hosts = Optional.empty();
   private Optional<Volumes> volumes = Optional.empty();
@@ -78,8 +87,8 @@ final class WaitingReasons {
       case Destination.Anywhere anywhere -> unplaced(mode.in(task));
       case Destination.Away away -> unplaced(mode.in(task));
       case Destination.Absent absent -> withoutItsNode(absent.error());
-      case Destination.Home home -> home.refusal(task, hosts().find(home.nodeId()).orElseThrow(), volumes())
-          .map(WaitingReasons::withoutItsNode).orElseGet(WaitingReasons::aboutToBePlaced);
+      case Destination.Home home -> home.refusal(task, hosts().find(home.nodeId()).orElseThrow(), volumes(),
+          Teams.of(task, view)).map(WaitingReasons::withoutItsNode).orElseGet(() -> withNode(task));
       case Destination.Occupied old -> WaitingTask.newBuilder().setText("waits for task " + old.taskId() + " to stop on "
           + NodeName.of(view.get(Table.NODE, old.nodeId()), old.nodeId()) + ", as both would write the same data").build();
     });
@@ -97,13 +106,14 @@ final class WaitingReasons {
       explained = task.getNodeId().isEmpty() ? ofAnyNode(task) : ofItsNode(task);
       known.put(alike, explained);
     }
-    return explained;
+    return explained.equals(ABOUT_TO_BE_PLACED) ? withNode(task) : explained;
   }
 
   private WaitingTask ofAnyNode(Task task) {
-    Refusals refusals = Refusals.of(task, hosts().all().stream().filter(Host::present).toList(), volumes());
+    Refusals refusals = Refusals.of(task, hosts().all().stream().filter(Host::present).toList(), volumes(),
+        Teams.of(task, view));
     if (refusals.fitting() > 0) {
-      return aboutToBePlaced();
+      return ABOUT_TO_BE_PLACED;
     }
     return explained(refusals.withAsked().apply(Filters.noSuitableNode(refusals.text())), task, refusals);
   }
@@ -114,12 +124,22 @@ final class WaitingReasons {
     if (host.isEmpty()) {
       return WaitingTask.newBuilder().setText("its node " + task.getNodeId() + " is not in the cluster").build();
     }
-    Refusals refusals = Refusals.of(task, List.of(host.get()), volumes());
-    return refusals.fitting() > 0 ? aboutToBePlaced() : explained(refusals.withAsked().apply(refusals.text()), task, refusals);
+    Refusals refusals = Refusals.of(task, List.of(host.get()), volumes(), Teams.of(task, view));
+    return refusals.fitting() > 0 ? ABOUT_TO_BE_PLACED : explained(refusals.withAsked().apply(refusals.text()), task, refusals);
   }
 
-  private static WaitingTask aboutToBePlaced() {
-    return WaitingTask.newBuilder().setText("a node suits; the task is about to be placed").build();
+  /** A node suits, so only the quota of the task's team may keep it waiting. */
+  private WaitingTask withNode(Task task) {
+    return Teams.of(task, view).filter(QuotaUse::isLimited).flatMap(team -> {
+      if (uses.isEmpty()) {
+        uses = Teams.uses(view);
+      }
+      Slot slot = Slot.of(task);
+      List<QuotaUse> others = view.find(Index.TASK_BY_SLOT, Index.slotKey(slot.serviceId(), slot.number(), slot.nodeId()))
+          .stream().filter(other -> Teams.counts(other, view)).map(other -> QuotaUse.of(other.getSpec())).toList();
+      return uses.get(team.getName()).refusal(team, QuotaUse.of(task.getSpec()).addedTo(others));
+    }).map(why -> WaitingTask.newBuilder().setText(why)
+        .setHint("it starts when other tasks of the team end, or an admin raises the quota").build()).orElse(ABOUT_TO_BE_PLACED);
   }
 
   private WaitingTask explained(String text, Task task, Refusals refusals) {
@@ -155,8 +175,8 @@ final class WaitingReasons {
     /** Nodes named in the text of a reason. */
     private static final int MAX_NAMED = 10;
 
-    static Refusals of(Task task, Collection<Host> hosts, Volumes volumes) {
-      Filters filters = Filters.of(task, volumes);
+    static Refusals of(Task task, Collection<Host> hosts, Volumes volumes, Optional<Team> team) {
+      Filters filters = Filters.of(task, volumes, team);
       Map<Reason, List<Host>> refused = new HashMap<>();
       int fitting = 0;
       for (Host host : hosts) {

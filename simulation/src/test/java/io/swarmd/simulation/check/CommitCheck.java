@@ -22,6 +22,7 @@ public final class CommitCheck {
   private final EventLoop loop;
   private final TaskRules tasks;
   private final PlacementRules placements;
+  private final TeamRules teams;
   private final UpdateRules updates;
   private final JobRules jobs;
   private final MoveRules moves;
@@ -45,6 +46,7 @@ public final class CommitCheck {
     this.tasks = new TaskRules(writers, violations);
     this.placements = new PlacementRules(violations);
     this.updates = new UpdateRules(violations, change -> changesByManagers.forEach(listener -> listener.accept(change)));
+    this.teams = new TeamRules(violations);
     this.jobs = new JobRules(violations);
     this.moves = new MoveRules(violations);
     this.claims = new OwnedResources(violations);
@@ -85,6 +87,7 @@ public final class CommitCheck {
       trace.show(committed);
       tasks.check(committed);
       placements.check(committed);
+      teams.check(committed);
       updates.check(committed);
       jobs.check(committed);
       moves.check(committed);

@@ -1,0 +1,27 @@
+package io.swarmd.model.access;
+
+import io.swarmd.api.v1.Team;
+import io.swarmd.model.constraint.Constraint;
+import io.swarmd.model.constraint.InvalidConstraintException;
+import io.swarmd.model.node.NetworkCarrier;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Where the tasks of a team may run (teams sheet, 7.2). Pure. */
+public final class TeamNodes {
+
+  /** A process has the whole machine, so a team's tasks need containers. */
+  private static final Constraint CONTAINERS = new Constraint("engine.labels." + NetworkCarrier.EXECUTOR_LABEL, false, "process");
+  private static final Constraint NOWHERE = new Constraint("node.id", true, "none");
+
+  private TeamNodes() {}
+
+  /** What all its tasks have beside their own constraints. If the team's cannot be read, no node meets them. */
+  public static List<Constraint> constraints(Team team) {
+    try {
+      return Stream.concat(Stream.of(CONTAINERS), Constraint.parseAll(team.getNodesList()).stream()).toList();
+    } catch (InvalidConstraintException unreadable) {
+      return List.of(NOWHERE);
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package io.swarmd.scheduler;
+
+import io.swarmd.api.Task;
+import io.swarmd.api.v1.Team;
+import io.swarmd.model.access.QuotaUse;
+import io.swarmd.model.task.Slot;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What teams use of their quotas under one policy, and the tasks that are held back until there is room (teams sheet, 7.1).
+ * Held tasks cost nothing until their team's use changes. For one thread.
+ */
+final class Quotas {
+
+  /** Held tasks that need the same and have the same error. */
+  private record Kind(QuotaUse need, String error) {}
+
+  private static final class Account {
+    private final Team team;
+    private QuotaUse used = QuotaUse.NONE;
+    /** Ids of tasks, in the order in which they came. */
+    private final Map<Kind, Set<String>> held = new LinkedHashMap<>();
+
+    Account(Team team) {
+      this.team = team;
+    }
+  }
+
+  private record Counted(Account account, Slot slot, QuotaUse size) {}
+
+  private record Held(Account account, Slot slot, Kind kind) {}
+
+  private final Map<String, Account> accounts = new HashMap<>();
+  private final Map<String, Counted> counted = new HashMap<>();
+  private final Map<Slot, List<QuotaUse>> slots = new HashMap<>();
+  private final Map<String, Held> held = new HashMap<>();
+  private final Map<Slot, Set<String>> heldBySlot = new HashMap<>();
+  private final Set<Account> changed = new LinkedHashSet<>();
+  /** Held tasks whose slot has changed, so that they need more or less than they did. */
+  private final Set<String> outdated = new LinkedHashSet<>();
+
+  private Account account(Team team) {
+    return accounts.computeIfAbsent(team.getName(), name -> new Account(team));
+  }
+
+  /** Counts a task that has a node or is being given one. */
+  void count(Team team, Task task) {
+    if (!counted.containsKey(task.getId())) {
+      remove(task.getId());
+      Counted entry = new Counted(account(team), Slot.of(task), QuotaUse.of(task.getSpec()));
+      counted.put(task.getId(), entry);
+      change(entry, true);
+    }
+  }
+
+  /** The task neither counts nor is held any more. */
+  void remove(String taskId) {
+    Counted entry = counted.remove(taskId);
+    if (entry != null) {
+      change(entry, false);
+    }
+    Held waiting = held.remove(taskId);
+    if (waiting != null) {
+      drop(waiting.account.held, waiting.kind, taskId);
+      drop(heldBySlot, waiting.slot, taskId);
+      outdated.remove(taskId);
+    }
+  }
+
+  private static <K> void drop(Map<K, Set<String>> index, K key, String taskId) {
+    index.computeIfPresent(key, (same, ids) -> ids.remove(taskId) && ids.isEmpty() ? null : ids);
+  }
+
+  private void change(Counted entry, boolean added) {
+    List<QuotaUse> slot = slots.computeIfAbsent(entry.slot, empty -> new ArrayList<>(1));
+    QuotaUse before = QuotaUse.ofSlot(slot);
+    if (added) {
+      slot.add(entry.size);
+    } else {
+      slot.remove(entry.size);
+    }
+    Account account = entry.account;
+    account.used = account.used.minus(before).plus(QuotaUse.ofSlot(slot));
+    if (slot.isEmpty()) {
+      slots.remove(entry.slot);
+    }
+    if (!account.held.isEmpty()) {
+      changed.add(account);
+      outdated.addAll(heldBySlot.getOrDefault(entry.slot, Set.of()));
+    }
+  }
+
+  private QuotaUse need(Task task) {
+    return QuotaUse.of(task.getSpec()).addedTo(slots.getOrDefault(Slot.of(task), List.of()));
+  }
+
+  /** Why the team has no room for the task; empty if it has. */
+  Optional<String> refusal(Team team, Task task) {
+    return account(team).used.refusal(team, need(task));
+  }
+
+  /** Keeps a task that has this error until {@link #release} returns it. */
+  void hold(Team team, Task task, String error) {
+    Held entry = new Held(account(team), Slot.of(task), new Kind(need(task), error));
+    held.put(task.getId(), entry);
+    entry.account.held.computeIfAbsent(entry.kind, kind -> new LinkedHashSet<>()).add(task.getId());
+    heldBySlot.computeIfAbsent(entry.slot, slot -> new LinkedHashSet<>()).add(task.getId());
+  }
+
+  /**
+   * Ids of tasks to decide again: as many as there is room for, or else those whose error is outdated. Call it until it returns
+   * none, as room stays free where a task finds no node.
+   */
+  List<String> release() {
+    if (changed.isEmpty() && outdated.isEmpty()) {
+      return List.of();
+    }
+    Set<String> released = new LinkedHashSet<>(outdated);
+    for (Account account : List.copyOf(changed)) {
+      if (!addFitting(account, released)) {
+        changed.remove(account);
+        account.held.forEach((kind, ids) -> {
+          if (!account.used.refusal(account.team, kind.need).equals(Optional.of(kind.error))) {
+            released.addAll(ids);
+          }
+        });
+      }
+    }
+    released.forEach(this::remove);
+    return List.copyOf(released);
+  }
+
+  private static boolean addFitting(Account account, Set<String> released) {
+    QuotaUse planned = account.used;
+    boolean any = false;
+    for (Map.Entry<Kind, Set<String>> queue : account.held.entrySet()) {
+      for (String taskId : queue.getValue()) {
+        if (planned.refusal(account.team, queue.getKey().need).isPresent()) {
+          break;
+        }
+        planned = planned.plus(queue.getKey().need);
+        released.add(taskId);
+        any = true;
+      }
+    }
+    return any;
+  }
+}
