@@ -1,5 +1,7 @@
 package io.swarmd.bench.cluster;
 
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Cluster;
@@ -21,8 +23,13 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.v1.AccessGrpc;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.ApplyPolicyRequest;
+import io.swarmd.api.v1.User;
 import io.swarmd.identity.token.JoinToken;
 import io.swarmd.identity.transport.ControlSocket;
+import io.swarmd.proto.CallingUser;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +47,8 @@ public final class ClusterUnderTest implements AutoCloseable {
   private final String joinAddress;
   private final List<Long> managerPids;
   private final ManagedChannel channel;
+  /** The same channel, with the user if there is one. */
+  private final Channel calls;
 
   /**
    * @param managerPids processes to measure; may be empty
@@ -48,6 +57,21 @@ public final class ClusterUnderTest implements AutoCloseable {
     this.joinAddress = joinAddress;
     this.managerPids = List.copyOf(managerPids);
     this.channel = ControlSocket.channel(socket).directExecutor().build();
+    this.calls = channel;
+  }
+
+  private ClusterUnderTest(ClusterUnderTest cluster, User user) {
+    this.joinAddress = cluster.joinAddress;
+    this.managerPids = cluster.managerPids;
+    this.channel = cluster.channel;
+    this.calls = ClientInterceptors.intercept(channel, CallingUser.sending(() -> user));
+  }
+
+  /** Applies the policy, and returns the cluster as this user sees it. Both share one connection. */
+  public ClusterUnderTest under(AccessPolicy policy, User user) {
+    AccessGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
+        .applyPolicy(ApplyPolicyRequest.newBuilder().setPolicy(policy).build());
+    return new ClusterUnderTest(this, user);
   }
 
   /** The address at which workers join. */
@@ -60,11 +84,11 @@ public final class ClusterUnderTest implements AutoCloseable {
   }
 
   public ControlGrpc.ControlBlockingStub control() {
-    return ControlGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    return ControlGrpc.newBlockingStub(calls).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
   }
 
   public ControlGrpc.ControlStub asyncControl() {
-    return ControlGrpc.newStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    return ControlGrpc.newStub(calls).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
   }
 
   /** Waits until the cluster answers, and returns its worker token. */

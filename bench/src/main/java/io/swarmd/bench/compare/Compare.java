@@ -37,6 +37,9 @@ public final class Compare implements Callable<Integer> {
   @Option(names = "--million", description = "Measure a million tasks, too; takes minutes and 12 GiB of memory")
   private boolean million;
 
+  @Option(names = "--teams", description = "Measure a member's calls under a policy of 20 teams beside a manager without one")
+  private boolean teams;
+
   @Option(names = "--rounds", paramLabel = "N", defaultValue = "1",
       description = "Measure everything N times, on new managers each time")
   private int rounds;
@@ -87,6 +90,9 @@ public final class Compare implements Callable<Integer> {
       System.err.println("compare: --rounds takes a number from 1 on, --engines-failovers one from 0 on");
       return CommandLine.ExitCode.USAGE;
     }
+    if (teams) {
+      Arrays.stream(Row.values()).filter(Row::ofTeams).forEach(only::add);
+    }
     Set<Row> wanted = wanted(only, million);
     Results results = new Results();
     Plan plan = new Plan(Path.of(System.getProperty("swarmd.root", ".")), withEngines(), engineFailovers,
@@ -102,7 +108,8 @@ public final class Compare implements Callable<Integer> {
   static Set<Row> wanted(Set<Row> only, boolean million) {
     Set<Row> wanted = EnumSet.noneOf(Row.class);
     wanted.addAll(only);
-    Arrays.stream(Row.values()).filter(row -> row.ofMillion() ? million : only.isEmpty()).forEach(wanted::add);
+    Arrays.stream(Row.values()).filter(row -> row.ofMillion() ? million : only.isEmpty() && !row.ofTeams())
+        .forEach(wanted::add);
     return wanted;
   }
 
@@ -129,7 +136,8 @@ public final class Compare implements Callable<Integer> {
     if (json) {
       lines.forEach(line -> System.out.println(JsonLine.render(line)));
     } else {
-      System.out.println(MarkdownTable.render(new ArrayList<>(lines)));
+      System.out.println(lines.stream().collect(Collectors.partitioningBy(line -> line.row().ofTeams())).values().stream()
+          .filter(table -> !table.isEmpty()).map(MarkdownTable::render).collect(Collectors.joining("\n\n")));
     }
   }
 
@@ -177,7 +185,9 @@ public final class Compare implements Callable<Integer> {
     private MarkdownTable() {}
 
     static String render(List<Line> lines) {
-      return lines.stream().map(MarkdownTable::render).collect(Collectors.joining("\n", HEAD, ""));
+      String head = lines.stream().anyMatch(line -> line.row().ofTeams())
+          ? HEAD.replace("swarmd | Docker Engine", "20 teams, as a member | No policy") : HEAD;
+      return lines.stream().map(MarkdownTable::render).collect(Collectors.joining("\n", head, ""));
     }
 
     private static String render(Line line) {
@@ -187,7 +197,7 @@ public final class Compare implements Callable<Integer> {
           ? String.format(Locale.ROOT, "%.2f x", line.timesAsFast().getAsDouble()) : "";
       return Stream.of(line.row().what,
               line.missed() && !ofRatio ? bold(ours) : ours,
-              side(line, Side.ENGINE),
+              side(line, line.row().other()),
               line.missed() && ofRatio ? bold(ratio) : ratio,
               line.row().goal.text(line.row().unit),
               line.figures().isEmpty() ? "" : String.format(Locale.ROOT, "%.2f", line.otherCores()))

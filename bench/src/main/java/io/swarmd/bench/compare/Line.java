@@ -20,10 +20,10 @@ record Line(Row row, Map<Side, List<Double>> figures, Map<Side, String> failures
         : OptionalDouble.of(Median.of(measured.stream().mapToDouble(Double::doubleValue).toArray()));
   }
 
-  /** How many times as fast as the Engines, by the medians; empty unless both sides have figures. */
+  /** How many times as fast as the other side, by the medians; empty unless both sides have figures. */
   OptionalDouble timesAsFast() {
     OptionalDouble ours = median(Side.SWARMD);
-    OptionalDouble theirs = median(Side.ENGINE);
+    OptionalDouble theirs = median(row.other());
     return ours.isPresent() && theirs.isPresent()
         ? row.unit.timesAsFast(ours.getAsDouble(), theirs.getAsDouble()) : OptionalDouble.empty();
   }

@@ -21,6 +21,10 @@ enum Row {
   MANAGER_MEMORY("memory of an idle manager", Unit.MIB, Goal.atMost(200)),
   WORKER_MEMORY("memory of an idle worker", Unit.MIB, Goal.atMost(150)),
   NODE_LS("list of nodes by the command line", Unit.SECONDS, Goal.atMost(0.3)),
+  TEAMS_CALLER("new services, one caller", Unit.PER_SECOND, Goal.timesAsFast(0.9)),
+  TEAMS_CALLERS_16("new services, 16 callers", Unit.PER_SECOND, Goal.timesAsFast(0.9)),
+  TEAMS_TASKS("1,000 tasks on 100 workers", Unit.SECONDS, Goal.timesAsFast(0.9)),
+  TEAMS_LIST("lists of 1,000 services", Unit.PER_SECOND, Goal.timesAsFast(0.9)),
   MILLION_UP("1,000,000 tasks on 1,000 workers, heap of 4 GiB: until all run", Unit.SECONDS, Goal.atMost(240)),
   MILLION_DOWN("the same until all are gone", Unit.SECONDS, Goal.atMost(240)),
   MILLION_LEADS_LOST("leadership lost meanwhile", Unit.TIMES, Goal.atMost(0));
@@ -33,6 +37,16 @@ enum Row {
     this.what = what;
     this.unit = unit;
     this.goal = goal;
+  }
+
+  /** Whether the row compares a policy of 20 teams with none, and is measured only on request. */
+  boolean ofTeams() {
+    return compareTo(TEAMS_CALLER) >= 0 && compareTo(TEAMS_LIST) <= 0;
+  }
+
+  /** What {@link Side#SWARMD} is compared with. */
+  Side other() {
+    return ofTeams() ? Side.NO_POLICY : Side.ENGINE;
   }
 
   /** Whether the row takes minutes and is measured only on request. */

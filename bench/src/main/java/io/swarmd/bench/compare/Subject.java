@@ -5,11 +5,13 @@ import io.swarmd.bench.cluster.LocalManagers;
 import io.swarmd.bench.cluster.Polling;
 import io.swarmd.bench.measure.ProcessUse;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ToDoubleFunction;
 
 /**
  * Rows that are measured with the same managers.
@@ -28,6 +30,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
       new Subject(EnumSet.of(Row.FAILOVER), Nodes::loseLeader),
       new Subject(EnumSet.of(Row.START), Programs::start),
       new Subject(EnumSet.of(Row.MANAGER_MEMORY, Row.WORKER_MEMORY, Row.NODE_LS), Programs::idle),
+      new Subject(EnumSet.range(Row.TEAMS_CALLER, Row.TEAMS_LIST), Teams::besideNone),
       new Subject(EnumSet.of(Row.MILLION_UP, Row.MILLION_DOWN, Row.MILLION_LEADS_LOST), Tasks::million));
 
   /** Creates services without tasks, and removes them between rounds. */
@@ -148,6 +151,36 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
               Row.MILLION_LEADS_LOST, leadsLost);
         });
       });
+    }
+  }
+
+  /** A member's calls under a policy, beside the same calls without one. */
+  private static final class Teams {
+
+    private static final int WORKERS = 100;
+    private static final int WARM_UP_ROUNDS = 4;
+    private static final int TIMES = 5;
+
+    private Teams() {}
+
+    static void besideNone(Trial trial) {
+      Map<Row, ToDoubleFunction<Swarm>> steps = new EnumMap<>(Map.of(
+          Row.TEAMS_CALLER, swarm -> swarm.create(trial.size(1000), 1),
+          Row.TEAMS_CALLERS_16, swarm -> swarm.create(trial.size(3000), 16),
+          Row.TEAMS_TASKS, swarm -> swarm.upAndDown(trial.size(1000)).getFirst(),
+          Row.TEAMS_LIST, swarm -> swarm.list(trial.size(1000), trial.size(50))));
+      steps.keySet().retainAll(trial.wanted());
+      try (Turns turns = trial.startWithTeams(WORKERS)) {
+        for (int round = 0; round < trial.size(WARM_UP_ROUNDS); round++) {
+          steps.values().forEach(step -> turns.warmUp(step::applyAsDouble));
+        }
+        // Row by row, so that the sides take turns to begin in each.
+        steps.forEach((row, step) -> {
+          for (int time = 0; time < trial.size(TIMES); time++) {
+            turns.measure(row, step);
+          }
+        });
+      }
     }
   }
 

@@ -1,8 +1,12 @@
 package io.swarmd.bench.compare;
 
+import io.swarmd.api.ListServicesRequest;
+import io.swarmd.bench.cluster.BenchFailure;
 import io.swarmd.bench.cluster.ClusterUnderTest;
 import io.swarmd.bench.cluster.Managers;
 import io.swarmd.bench.cluster.Polling;
+import io.swarmd.bench.cluster.Services;
+import io.swarmd.bench.cluster.TwentyTeams;
 import io.swarmd.bench.measure.Measurement;
 import io.swarmd.bench.worker.Admission;
 import io.swarmd.bench.worker.Fleet;
@@ -29,11 +33,15 @@ final class Swarm implements AutoCloseable {
   private final ClusterUnderTest cluster;
   private final Fleet fleet;
   private final double startSeconds;
+  /** As the caller of workloads sees it. */
+  private ClusterUnderTest called;
+  private Bench.Specs specs = Services::replicated;
   private int names;
 
   private Swarm(Managers managers, long startNanos) {
     this.managers = managers;
     this.cluster = managers.attach();
+    this.called = cluster;
     Polling.until("a manager READY", LOOK, START_LIMIT, () -> cluster.readyManagers() > 0);
     this.startSeconds = (System.nanoTime() - startNanos) / 1e9;
     this.fleet = new Fleet(new Admission(cluster.joinAddress(), cluster.workerToken()), REPORTS_PER_CALL);
@@ -63,7 +71,7 @@ final class Swarm implements AutoCloseable {
   /** Runs a workload and returns its measurements in order. */
   private List<Measurement> measurementsOf(Consumer<Bench> workload) {
     List<Measurement> measurements = new ArrayList<>();
-    workload.accept(new Bench(cluster, fleet, measurements::add));
+    workload.accept(new Bench(called, fleet, measurements::add, specs));
     return measurements;
   }
 
@@ -78,6 +86,30 @@ final class Swarm implements AutoCloseable {
   /** New services per second. */
   double create(int calls, int callers) {
     return calls / seconds(measurementsOf(bench -> Creating.run(bench, name(), calls, callers)).getFirst());
+  }
+
+  /** From now on services are those of a team. With the policy its member calls; without, the node itself as before. */
+  void useTeams(boolean withPolicy) {
+    specs = TwentyTeams::service;
+    if (withPolicy) {
+      called = cluster.under(TwentyTeams.policy(), TwentyTeams.MEMBER);
+    }
+  }
+
+  /** Lists per second, of this number of services. */
+  double list(int services, int calls) {
+    long[] nanos = {0};
+    measurementsOf(bench -> Creating.run(bench, name(), services, 16, () -> {
+      long start = System.nanoTime();
+      for (int call = 0; call < calls; call++) {
+        int listed = called.control().listServices(ListServicesRequest.getDefaultInstance()).getServicesCount();
+        if (listed != services) {
+          throw new BenchFailure(listed + " of " + services + " services are listed");
+        }
+      }
+      nanos[0] = System.nanoTime() - start;
+    }));
+    return calls * 1e9 / nanos[0];
   }
 
   /** Seconds until all tasks of a new service run, and until all are removed again. */

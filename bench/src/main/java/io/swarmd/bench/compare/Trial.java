@@ -3,6 +3,7 @@ package io.swarmd.bench.compare;
 import io.swarmd.bench.cluster.Engines;
 import io.swarmd.bench.cluster.LocalManagers;
 import io.swarmd.bench.measure.OtherPrograms.Use;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -38,6 +39,17 @@ record Trial(Plan plan, Set<Row> wanted, Results results) {
     if (workers > 0) {
       turns.warmUp(swarm -> swarm.join(size(workers)));
     }
+    return turns;
+  }
+
+  /** Starts a manager with a policy of 20 teams and one without, each with workers. */
+  Turns startWithTeams(int workers) {
+    Turns turns = new Turns(this);
+    for (Side side : List.of(Side.SWARMD, Side.NO_POLICY)) {
+      turns.enter(side, () -> Swarm.start(() -> LocalManagers.start(plan.root(), 1)));
+    }
+    turns.warmUp(swarm -> swarm.join(size(workers)));
+    turns.prepare((side, swarm) -> swarm.useTeams(side == Side.SWARMD));
     return turns;
   }
 

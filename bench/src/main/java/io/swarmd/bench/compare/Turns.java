@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -31,6 +32,16 @@ final class Turns implements AutoCloseable {
       swarms.put(side, start.get());
       return Map.of(Row.START, swarms.get(side).startSeconds());
     });
+  }
+
+  /** Runs a step that differs by side, without recording it. */
+  void prepare(BiConsumer<Side, Swarm> step) {
+    for (Side side : List.copyOf(swarms.keySet())) {
+      step(side, Set.of(), () -> {
+        step.accept(side, swarms.get(side));
+        return Map.of();
+      });
+    }
   }
 
   /** Runs the step once on every side without recording it. */

@@ -4,7 +4,6 @@ import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.CreateServiceResponse;
 import io.swarmd.api.RemoveServiceRequest;
 import io.swarmd.api.RemoveServiceResponse;
-import io.swarmd.bench.cluster.Services;
 import io.swarmd.bench.measure.Latencies;
 import io.swarmd.bench.measure.Measurement;
 import io.swarmd.bench.measure.Meter;
@@ -23,6 +22,11 @@ public final class Creating {
 
   /** @param prefix of the services' names; must be unused */
   public static void run(Bench bench, String prefix, int calls, int inFlight) {
+    run(bench, prefix, calls, inFlight, () -> { });
+  }
+
+  /** @param meanwhile runs while all the services exist */
+  public static void run(Bench bench, String prefix, int calls, int inFlight, Runnable meanwhile) {
     Latencies latencies = new Latencies(calls);
     Queue<String> created = new ConcurrentLinkedQueue<>();
     Meter meter = bench.meter();
@@ -30,7 +34,7 @@ public final class Creating {
       Answer<CreateServiceResponse> answer = new Answer<>();
       long start = System.nanoTime();
       bench.cluster().asyncControl().createService(CreateServiceRequest.newBuilder()
-          .setSpec(Services.replicated(prefix + "-" + number, 0)).build(), answer);
+          .setSpec(bench.specs().of(prefix + "-" + number, 0)).build(), answer);
       return answer.future().thenAccept(made -> {
         latencies.record(System.nanoTime() - start);
         created.add(made.getService().getId());
@@ -39,6 +43,7 @@ public final class Creating {
     double seconds = meter.seconds();
     bench.report(meter.into(Measurement.of("create " + calls + " services, " + inFlight + " in flight")
         .with("s", seconds).with("per_s", calls / seconds).with(latencies)));
+    meanwhile.run();
     remove(bench, List.copyOf(created));
   }
 

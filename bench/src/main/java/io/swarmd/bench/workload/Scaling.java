@@ -53,7 +53,7 @@ public final class Scaling {
     fleet.resetCounts();
     Meter meter = bench.meter();
     serviceId = cluster.control().createService(CreateServiceRequest.newBuilder()
-        .setSpec(Services.replicated(name, replicas)).build()).getService().getId();
+        .setSpec(bench.specs().of(name, replicas)).build()).getService().getId();
     awaitRunning();
     double seconds = meter.seconds();
     Measurement up = Measurement.of("up " + replicas + " replicas on " + fleet.size() + " workers");

@@ -20,7 +20,7 @@ class CompareTest {
   @Test
   void aMillionTasksAreMeasuredOnlyWhenAskedFor() {
     assertThat(Compare.wanted(Set.of(), false)).contains(Row.START, Row.NODE_LS).noneMatch(Row::ofMillion);
-    assertThat(Compare.wanted(Set.of(), true)).containsExactly(Row.values());
+    assertThat(Compare.wanted(Set.of(), true)).contains(Row.START, Row.MILLION_UP).noneMatch(Row::ofTeams);
     assertThat(Compare.wanted(Set.of(Row.START), false)).containsExactly(Row.START);
     assertThat(Compare.wanted(Set.of(Row.MILLION_UP), false)).containsExactly(Row.MILLION_UP);
   }

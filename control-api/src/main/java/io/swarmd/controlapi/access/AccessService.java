@@ -12,6 +12,7 @@ import io.swarmd.api.v1.GetRightsRequest;
 import io.swarmd.api.v1.GetRightsResponse;
 import io.swarmd.api.v1.RemovePolicyRequest;
 import io.swarmd.api.v1.RemovePolicyResponse;
+import io.swarmd.api.v1.TeamQuota;
 import io.swarmd.api.v1.TestDeploymentRequest;
 import io.swarmd.api.v1.TestDeploymentResponse;
 import io.swarmd.api.v1.User;
@@ -30,6 +31,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredObjects;
 import io.swarmd.store.access.StoredPolicy;
+import io.swarmd.store.access.Teams;
 import io.swarmd.store.group.ManagerGroup;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,6 +130,10 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
         Optional.of(OlderManagers.in(view, managers)).filter(older -> !older.isEmpty())
             .ifPresent(older -> answer.addWarnings(unenforced(older)));
       });
+      if (request.getWithUses()) {
+        Teams.uses(view).forEach((team, use) -> answer.putUses(team, TeamQuota.newBuilder().setNanoCpus(use.nanoCpus())
+            .setMemoryBytes(use.memoryBytes()).setTasks(use.tasks()).build()));
+      }
       return answer.build();
     });
   }

@@ -99,7 +99,7 @@ class MemberRulesTest {
   private static ServiceSpec.Builder web() {
     return parse(ServiceSpec.newBuilder(), """
         annotations { name: 'shop_web' labels { key: 'com.docker.stack.namespace' value: 'shop' } }
-        task { container { image: 'nginx:1' } }""");
+        task { container { image: 'nginx:1' } resources { limits { memory_bytes: 1000 } } }""");
   }
 
   private static ServiceSpec service(String more) {

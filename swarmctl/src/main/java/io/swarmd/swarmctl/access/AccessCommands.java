@@ -86,12 +86,13 @@ public final class AccessCommands {
   }
 
   private static void show(Invocation in) {
-    GetPolicyResponse stored = in.access().getPolicy(GetPolicyRequest.getDefaultInstance());
+    GetPolicyResponse stored = in.access().getPolicy(GetPolicyRequest.newBuilder().setWithUses(true).build());
     if (!stored.hasPolicy()) {
       throw new CommandException("there is no policy: everybody who reaches a manager may do everything");
     }
     warn(in, stored.getWarningsList());
     PolicyText.of(stored.getPolicy()).forEach(in.out()::println);
+    UseTable.of(stored).forEach(in.out()::println);
   }
 
   private static void off(Invocation in) {

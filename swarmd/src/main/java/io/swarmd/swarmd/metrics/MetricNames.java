@@ -50,6 +50,8 @@ final class MetricNames {
       Map.entry("swarm_service_tasks_running", "Tasks of a service that run and are to run."),
       Map.entry("swarm_service_tasks_wanted", "Tasks that a service is to have; jobs have none of these."),
       Map.entry("swarm_service_update", "1 for the state of a service's last update."),
+      Map.entry("swarm_team_quota", "The quota of a team, by resource."),
+      Map.entry("swarm_team_used", "What counts against the quota of a team, by resource."),
       Map.entry("swarm_store_batch_latency_seconds", "As the transaction's, of entries with several writes."),
       Map.entry("swarm_store_entries_lost_total", "Entries of the log that were not committed as expected."),
       Map.entry("swarm_store_entries_total", "Entries this manager has sent to the managers' log."),

@@ -13,6 +13,7 @@ import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.identity.certificate.NodeCredentials;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.access.Teams;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -53,7 +54,13 @@ public final class SwarmFigures implements MultiCollector {
     SwarmTally.Reading tally = now.map(ManagerState::tally).orElseGet(SwarmTally::new).read();
     boolean leads = now.filter(ManagerState::leads).isPresent();
     List<ServiceTally.Reading> services = leads ? tally.services() : List.of();
+    Optional<StoreView> led = cluster.filter(view -> leads);
     return MetricSnapshots.of(
+        gauge("swarm_team_used", led.map(Teams::uses).orElse(Map.of()).entrySet().stream().flatMap(team ->
+            ofTeam(team.getKey(), team.getValue().nanoCpus(), team.getValue().memoryBytes(), team.getValue().tasks()))),
+        gauge("swarm_team_quota", led.flatMap(Teams::policy).stream().flatMap(policy -> policy.message().getTeamsList().stream())
+            .flatMap(team -> ofTeam(team.getName(), team.getQuota().getNanoCpus(), team.getQuota().getMemoryBytes(),
+                team.getQuota().getTasks())).filter(point -> point.getValue() > 0)),
         gauge("swarm_node_info", point(Labels.of("swarm_id", node.organization(), "node_id", node.nodeId()), 1)),
         gauge("swarm_node_manager", point(Labels.EMPTY, now.isPresent() ? 1 : 0)),
         gauge("swarm_manager_leader", point(Labels.EMPTY, leads ? 1 : 0)),
@@ -75,6 +82,12 @@ public final class SwarmFigures implements MultiCollector {
             .map(service -> point(Labels.of("service", service.name(), "state", label(service.update())), 1))),
         counter("swarm_service_restarts", services, ServiceTally.Reading::restarts),
         counter("swarm_service_failures", services, ServiceTally.Reading::failures));
+  }
+
+  private static Stream<GaugeDataPointSnapshot> ofTeam(String team, long nanoCpus, long memoryBytes, long tasks) {
+    return Stream.of(point(Labels.of("team", team, "resource", "cpus"), nanoCpus / 1e9),
+        point(Labels.of("team", team, "resource", "memory_bytes"), (double) memoryBytes),
+        point(Labels.of("team", team, "resource", "tasks"), (double) tasks));
   }
 
   private static Labels of(ServiceTally.Reading service) {

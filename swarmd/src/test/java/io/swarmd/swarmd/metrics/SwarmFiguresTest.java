@@ -8,11 +8,13 @@ import io.swarmd.api.Secret;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
+import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.certificate.CertificateAuthority;
 import io.swarmd.identity.certificate.NodeCredentials;
 import io.swarmd.identity.certificate.NodeSubject;
 import io.swarmd.identity.transport.HostAndPort;
+import io.swarmd.model.access.Policy;
 import io.swarmd.store.state.StoreState;
 import io.swarmd.swarmd.metrics.NodeMetrics.PrometheusMetrics;
 import io.swarmd.swarmd.metrics.SwarmFigures.ManagerState;
@@ -56,6 +58,21 @@ class SwarmFiguresTest {
       HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + metrics.port() + "/metrics")).build();
       return client.send(request, HttpResponse.BodyHandlers.ofString()).body().lines().toList();
     }
+  }
+
+  @Test
+  void theLeaderCountsWhatTeamsUse() throws Exception {
+    AccessPolicy.Builder policy = AccessPolicy.newBuilder();
+    policy.addTeamsBuilder().setName("shop").addStacks("shop").getQuotaBuilder().setNanoCpus(8_000_000_000L);
+    Task.Builder task = task("4", TaskState.RUNNING).toBuilder().setServiceId("web").setNodeId("a");
+    task.getServiceAnnotationsBuilder().setName("shop_web");
+    task.getSpecBuilder().getResourcesBuilder().getLimitsBuilder().setNanoCpus(500_000_000);
+    StoreState shared = CLUSTER.with(new Policy(policy.build()).toResource(Optional.empty()), task.build());
+
+    assertThat(read(Optional.of(ManagerState.once(shared, true)))).filteredOn(line -> line.startsWith("swarm_team"))
+        .containsExactlyInAnyOrder("swarm_team_quota{resource=\"cpus\",team=\"shop\"} 8.0",
+            "swarm_team_used{resource=\"cpus\",team=\"shop\"} 0.5", "swarm_team_used{resource=\"tasks\",team=\"shop\"} 1.0",
+            "swarm_team_used{resource=\"memory_bytes\",team=\"shop\"} 0.0");
   }
 
   @Test
