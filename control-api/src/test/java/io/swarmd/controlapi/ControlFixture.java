@@ -31,8 +31,6 @@ import io.swarmd.store.fixture.GivenGroup;
 import io.swarmd.store.simulated.StoreFixture;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 
@@ -44,7 +42,6 @@ final class ControlFixture implements AutoCloseable {
   final GivenGroup managers = new GivenGroup();
   final ScriptedAuthorities externals = new ScriptedAuthorities();
   final HeldStreams streams = new HeldStreams();
-  final List<String> refusals = new ArrayList<>();
   final ManagedChannel channel;
   private final Server server;
   /** For whom the next calls are made; null for the node itself. */
@@ -58,7 +55,7 @@ final class ControlFixture implements AutoCloseable {
           .addService(new AccessService(environment, store.store(), managers, Runnable::run))
           .addService(new WatchService(environment, store.store()))
           .addService(streams.logs()).addService(streams.connections())
-          .intercept(new AccessCheck(environment, store.store(), (who, method, why) -> refusals.add(why)))
+          .intercept(new AccessCheck(environment, store.store()))
           .intercept(new ServerInterceptor() {
             @Override
             public <Q, A> ServerCall.Listener<Q> interceptCall(

@@ -233,7 +233,6 @@ class TeamCallsTest {
     refused("user vera may not call RemoveService: that is for members of teams", () -> remove("vera", pay));
     refused("may not remove task",
         () -> as("val").call(stub -> stub.removeTask(RemoveTaskRequest.newBuilder().setTaskId("p1").build())));
-    assertThat(control.refusals).hasSize(4);
 
     update("alice", change(shop, image("other")));
     remove("alice", shop);

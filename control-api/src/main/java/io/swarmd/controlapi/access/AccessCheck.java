@@ -31,7 +31,6 @@ import io.swarmd.store.access.StoredPolicy;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -41,20 +40,12 @@ import java.util.Set;
  */
 public final class AccessCheck implements ServerInterceptor {
 
-  /** Hears of each call of a user that ends with {@code PERMISSION_DENIED}, whichever rule refused it. Must not block. */
-  public interface Refusals {
-    /** @param method its full name */
-    void refused(User user, String method, String why);
-  }
-
   private final Store store;
-  private final Refusals refusals;
   private final StoredPolicy policy = new StoredPolicy();
   private final OpenStreams streams;
 
-  public AccessCheck(Environment environment, Store store, Refusals refusals) {
+  public AccessCheck(Environment environment, Store store) {
     this.store = store;
-    this.refusals = refusals;
     this.streams = new OpenStreams(environment.newLoop("access-check"));
   }
 
@@ -147,9 +138,6 @@ public final class AccessCheck implements ServerInterceptor {
           return;
         }
         closed = true;
-      }
-      if (status.getCode() == Status.Code.PERMISSION_DENIED) {
-        refusals.refused(user, getMethodDescriptor().getFullMethodName(), Objects.toString(status.getDescription(), ""));
       }
       super.close(status, trailers);
     }

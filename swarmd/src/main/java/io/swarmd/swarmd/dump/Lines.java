@@ -18,6 +18,7 @@ import io.swarmd.raftstore.state.StoredState;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.Table;
+import io.swarmd.store.access.AuditNote;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -58,9 +59,10 @@ record Lines(UnaryOperator<Message> shown) {
     };
   }
 
+  /** Leaves out the notes for the audit log: they name users and their addresses. */
   private String transaction(ChangeSet transaction) {
     return "{\"version\":" + transaction.version() + ",\"changes\":[" + transaction.changes().stream()
-        .map(this::change).collect(Collectors.joining(",")) + "]}";
+        .filter(change -> !AuditNote.isPart(change)).map(this::change).collect(Collectors.joining(",")) + "]}";
   }
 
   private String change(Change<?> change) {

@@ -110,7 +110,7 @@ final class ManagerParts implements AutoCloseable {
     this.externals = new CfsslAuthorities(self.identity());
     this.watches = new WatchService(lasting, store);
     this.together = new SharedLoop(lasting, "loops");
-    this.access = new AccessCheck(together, store, (user, method, why) -> { });
+    this.access = new AccessCheck(together, store);
     this.dispatcher = new CurrentDispatcher(() -> store.leading().isPresent());
     store.onLeadership(together.newLoop("leadership-lost"), leading -> {
       if (leading.isEmpty()) {

@@ -1,0 +1,98 @@
+package io.swarmd.swarmd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.swarmd.api.ControlGrpc;
+import io.swarmd.api.CreateSecretRequest;
+import io.swarmd.api.DispatcherGrpc;
+import io.swarmd.api.NodeDescription;
+import io.swarmd.api.SessionRequest;
+import io.swarmd.api.WatchActionKind;
+import io.swarmd.api.WatchGrpc;
+import io.swarmd.api.WatchMessage;
+import io.swarmd.api.WatchRequest;
+import io.swarmd.api.v1.AccessGrpc;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.ApplyPolicyRequest;
+import io.swarmd.api.v1.AuditEvent;
+import io.swarmd.api.v1.AuditGrpc;
+import io.swarmd.api.v1.AuditReportsGrpc;
+import io.swarmd.api.v1.ReadAuditRequest;
+import io.swarmd.api.v1.Team;
+import io.swarmd.api.v1.User;
+import io.swarmd.proto.CallingUser;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** From a call to a real manager to the line that a reader gets. */
+class AuditedManagerTest {
+
+  @Test
+  @Timeout(120)
+  @Tag("teams-36")
+  void changesAndRefusalsNameTheirUser(@TempDir Path base) throws IOException {
+    try (LoneManager lone = new LoneManager(base)) {
+      Channel root = lone.control;
+      Channel alice = as("alice", root);
+      Channel erin = as("erin", root);
+      SessionRequest knowing =
+          SessionRequest.newBuilder().setDescription(NodeDescription.newBuilder().setKnowsTeams(true)).build();
+      await().atMost(Duration.ofMinutes(1)).ignoreExceptions()
+          .until(() -> DispatcherGrpc.newBlockingStub(root).session(knowing).hasNext());
+      await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> AccessGrpc.newBlockingStub(root)
+          .applyPolicy(ApplyPolicyRequest.newBuilder().setPolicy(AccessPolicy.newBuilder().addAdmins("erin")
+              .addTeams(Team.newBuilder().setName("shop").addMembers("alice").addStacks("shop"))).build()));
+      WatchRequest.Builder created = WatchRequest.newBuilder();
+      Stream.of("extension", "secret").forEach(
+          kind -> created.addEntriesBuilder().setKind(kind).setAction(WatchActionKind.WATCH_ACTION_CREATE));
+      Iterator<WatchMessage> watch = WatchGrpc.newBlockingStub(root).watch(created.build());
+      watch.next();
+
+      createSecret(alice, "shop_pw");
+      createSecret(erin, "pay_pw");
+      assertThatThrownBy(() -> createSecret(alice, "pay_key")).hasMessageStartingWith("PERMISSION_DENIED");
+
+      assertThat(watch.next().getEventsList()).singleElement().matches(event -> event.getObject().hasSecret());
+      assertThat(read(alice)).containsExactly("alice 198.51.100.7 create secret shop_pw  data added");
+      await().untilAsserted(() -> assertThat(read(erin)).last().asString()
+          .startsWith("alice 198.51.100.7 refused CreateSecret secret pay_key  user alice may not"));
+      assertThat(read(root)).anyMatch(line -> line.startsWith("root control-socket create policy"))
+          .contains("erin 198.51.100.7 create secret pay_pw  data added");
+      assertThatThrownBy(() -> read(as("bob", root))).hasMessageStartingWith("PERMISSION_DENIED");
+      assertThatThrownBy(() -> AuditReportsGrpc.newBlockingStub(erin).reportEvent(AuditEvent.getDefaultInstance()))
+          .hasMessageContaining("users may not write the audit log");
+    }
+  }
+
+  private static Channel as(String name, Channel root) {
+    User user = User.newBuilder().setName(name).setWay(User.Way.CERTIFICATE).setAddress("198.51.100.7").build();
+    return ClientInterceptors.intercept(root, CallingUser.sending(() -> user));
+  }
+
+  private static void createSecret(Channel channel, String name) {
+    CreateSecretRequest.Builder request = CreateSecretRequest.newBuilder();
+    request.getSpecBuilder().setData(ByteString.copyFromUtf8("hunter2")).getAnnotationsBuilder().setName(name);
+    ControlGrpc.newBlockingStub(channel).createSecret(request.build());
+  }
+
+  private static List<String> read(Channel channel) {
+    List<String> texts = new ArrayList<>();
+    AuditGrpc.newBlockingStub(channel).readAudit(ReadAuditRequest.getDefaultInstance())
+        .forEachRemaining(part -> part.getLinesList().forEach(line -> texts.add(line.getText())));
+    return texts;
+  }
+}
