@@ -4,11 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.grpc.Channel;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
+import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.AccessGrpc;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.ApplyPolicyRequest;
+import io.swarmd.api.v1.Team;
+import io.swarmd.dockerapi.login.FakeProvider;
 import io.swarmd.swarmd.flags.Options;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,12 +35,15 @@ import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Scanner;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -173,6 +184,141 @@ class WebPageOfManagerTest {
     }
     Options same = options("--web-tlscacert", rulersFile, "--tlsverify", "--tlscacert", rulersFile);
     assertThatThrownBy(() -> OwnPage.of(same)).hasMessageContaining("sign those for viewing by another one");
+  }
+
+  private HttpResponse<String> post(HttpClient browser, String path, String json) throws IOException, InterruptedException {
+    return browser.send(request(path).header("Content-Type", "application/json")
+        .POST(BodyPublishers.ofString(json.replace('\'', '"'))).build(), BodyHandlers.ofString());
+  }
+
+  /** Goes to the provider, and returns what the page's script would then send to finish the login. */
+  private String visitProvider(HttpClient browser) throws Exception {
+    String redirect = "{'redirect':'https://localhost:" + port + "/'";
+    String url = new JsonMapper().readTree(post(browser, "/api/login/begin", redirect + "}").body()).path("url").asText();
+    assertThat(url).contains("nonce=", "code_challenge_method=S256");
+    String back = browser.send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.discarding()).headers()
+        .firstValue("Location").orElseThrow();
+    return redirect + ",'" + URI.create(back).getQuery().replace("=", "':'").replace("&", "','") + "'}";
+  }
+
+  /** An open page, with all that it has received. */
+  private static final class Live {
+
+    private final Scanner events;
+    private final StringBuilder received = new StringBuilder();
+
+    Live(InputStream stream) {
+      events = new Scanner(stream, StandardCharsets.UTF_8).useDelimiter("\n\n");
+    }
+
+    String until(String text) {
+      while (received.indexOf(text) < 0) {
+        received.append(events.next());
+      }
+      return received.toString();
+    }
+  }
+
+  private Live live(HttpClient browser) throws IOException, InterruptedException {
+    return new Live(browser.send(request("/api/live").build(), BodyHandlers.ofInputStream()).body());
+  }
+
+  private static Service create(LocalSwarm swarm, String name) {
+    ServiceSpec.Builder spec = twoTasks().toBuilder();
+    spec.getAnnotationsBuilder().setName(name);
+    spec.getTaskBuilder().getContainerBuilder().setImage("web:1");
+    return swarm.control("m1").createService(CreateServiceRequest.newBuilder().setSpec(spec).build()).getService();
+  }
+
+  private static void apply(LocalSwarm swarm, FakeProvider provider, String... shop) {
+    AccessGrpc.newBlockingStub(swarm.channel("m1")).applyPolicy(ApplyPolicyRequest.newBuilder().setPolicy(AccessPolicy.newBuilder()
+        .addAdmins("client").setOidc(provider.settings())
+        .addTeams(Team.newBuilder().setName("shop").addStacks("shop").addAllMembers(List.of(shop)))
+        .addTeams(Team.newBuilder().setName("pay").addStacks("pay").addMembers("bob@example.org"))).build());
+  }
+
+  @Test
+  @Tag("teams-20")
+  void usersSeeWhatThePolicyGivesThem() throws Exception {
+    try (LocalSwarm swarm = new LocalSwarm(base); FakeProvider provider = new FakeProvider()) {
+      var manager = swarm.start("m1");
+      await().atMost(PATIENCE).ignoreExceptions().until(() -> readyNodes(swarm).size() == 1);
+      String shop = create(swarm, "shop_web").getId();
+      String pay = create(swarm, "pay_web").getId();
+      apply(swarm, provider, "oidc:shop-devs");
+      HttpClient alice = browser();
+      HttpClient bob = browser();
+      try (OwnPage page = OwnPage.of(options("--web-login", "--web-changes"))) {
+        page.show(manager::ownManager);
+        logInsAreChecked(provider, alice, bob);
+        Live ofBob = live(bob);
+        ofBob.until("\"service\":\"" + pay);
+        Live ofAlice = live(alice);
+        assertThat(ofAlice.until("shop_web")).contains("\"name\":\"alice@example.org\"", "\"teams\":[\"shop\"]");
+        create(swarm, "pay_late");
+        create(swarm, "shop_late");
+        ofAlice.until("shop_late");
+        for (String path : List.of("services/" + pay + "/past", "addresses/" + pay)) {
+          assertThat(get(alice, "/api/" + path).body().strip()).isEqualTo("{}");
+        }
+        assertThat(get(alice, "/api/services/" + pay + "/versions").statusCode()).isEqualTo(404);
+        assertThat(get(alice, "/api/services/" + pay + "/logs").body()).contains("event: end");
+        assertThat(post(alice, "/api/services/" + pay + "/replicas", "{'replicas':1}").statusCode()).isEqualTo(404);
+        assertThat(post(alice, "/api/services/" + shop + "/replicas", "{'replicas':1}").statusCode()).isEqualTo(200);
+        assertThat(get(alice, "/api/nodes/" + readyNodes(swarm).getFirst().getId() + "/drain").statusCode()).isEqualTo(403);
+
+        apply(swarm, provider, "carol");
+        assertThat(ofAlice.until("event: again")).doesNotContain("pay_", pay);
+        assertThat(get(alice, "/api/live").body()).contains("user alice@example.org has no role");
+        assertThat(ofBob.until("event: again")).doesNotContain("shop_", shop);
+
+        ofBob = live(bob);
+        ofBob.until("pay_late");
+        post(bob, "/api/logout", "{}");
+        ofBob.until("event: again");
+        assertThat(get(bob, "/api/admitted").statusCode()).isEqualTo(401);
+      } finally {
+        alice.shutdownNow();
+        bob.shutdownNow();
+      }
+      certificatesNameUsers(manager::ownManager);
+    }
+  }
+
+  private void logInsAreChecked(FakeProvider provider, HttpClient alice, HttpClient bob) throws Exception {
+    String finish = "/api/login/finish";
+    assertThat(get(alice, "/api/live").statusCode()).isEqualTo(401);
+    String ofAlice = visitProvider(alice);
+    assertThat(post(bob, finish, ofAlice).body()).contains("this browser has not begun that login");
+    assertThat(post(alice, finish, ofAlice).headers().firstValue("Set-Cookie").orElseThrow())
+        .contains("HttpOnly", "SameSite=Strict", "Secure");
+    assertThat(post(alice, finish, ofAlice).body()).contains("invalid_grant");
+    provider.user("mallory@example.org");
+    assertThat(post(bob, finish, visitProvider(bob)).body()).contains("user mallory@example.org has no role");
+    provider.failWith("access_denied");
+    assertThat(post(bob, finish, visitProvider(bob)).body()).contains("the provider refuses the login: access_denied");
+    provider.user("bob@example.org");
+    assertThat(post(bob, finish, visitProvider(bob)).statusCode()).isEqualTo(200);
+    provider.answer("/token", "{\"id_token\":\"" + provider.token(provider.claims()) + "\"}");
+    assertThat(post(alice, finish, visitProvider(alice)).body()).contains("the ID token belongs to another login");
+  }
+
+  /** Both certificates have the name of the admin. */
+  private void certificatesNameUsers(Supplier<Optional<Channel>> manager) throws Exception {
+    OpensslAuthority viewers = new OpensslAuthority(Files.createDirectory(base.resolve("viewers")));
+    HttpClient viewer = browser(clientCertificate(viewers));
+    HttpClient admin = browser(clientCertificate(authority));
+    try (OwnPage page = OwnPage.of(options("--web-changes", "--web-tlscacert", viewers.file("ca.pem").toString(), "--tlsverify",
+        "--tlscacert", authority.file("ca.pem").toString()))) {
+      page.show(manager);
+      assertThat(live(admin).until("pay_web")).contains("\"admin\":true").doesNotContain("foreign");
+      assertThat(live(viewer).until("pay_web")).contains("\"admin\":false", "\"viewer\":true", "\"foreign\":true");
+      assertThat(get(viewer, "/api/services/pay_web/logs").body()).contains("may not call SubscribeLogs");
+      assertThat(drain(viewer).statusCode()).isEqualTo(403);
+    } finally {
+      viewer.shutdownNow();
+      admin.shutdownNow();
+    }
   }
 
   private HttpResponse<String> drain(HttpClient browser) throws IOException, InterruptedException {

@@ -12,6 +12,7 @@ import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.web.access.Access;
 import io.swarmd.web.access.AccessControl;
+import io.swarmd.web.access.Visits;
 import io.swarmd.web.change.ChangeRoutes;
 import io.swarmd.web.detail.HistoryRoutes;
 import io.swarmd.web.detail.LogRoute;
@@ -44,10 +45,12 @@ public final class WebPage implements AutoCloseable {
 
   private final HttpEndpoint endpoint;
   private final LiveSwarm swarm;
+  private final Visits visits;
 
-  private WebPage(HttpEndpoint endpoint, LiveSwarm swarm) {
+  private WebPage(HttpEndpoint endpoint, LiveSwarm swarm, Visits visits) {
     this.endpoint = endpoint;
     this.swarm = swarm;
+    this.visits = visits;
   }
 
   /**
@@ -74,27 +77,29 @@ public final class WebPage implements AutoCloseable {
   }
 
   static WebPage start(Settings settings, Supplier<Optional<Channel>> manager, Duration linger) throws IOException {
-    Managers managers = new Managers(() -> manager.get().orElseThrow(
+    Managers own = new Managers(() -> manager.get().orElseThrow(
         () -> new Failure(503, "this machine is no manager now: open the page of one")));
-    LiveSwarm swarm = new LiveSwarm(managers, JsonNodeFactory.instance.objectNode().put("host", settings.host)
+    Managers managers = own.forUsers();
+    Visits visits = new Visits(own);
+    LiveSwarm swarm = new LiveSwarm(own, JsonNodeFactory.instance.objectNode().put("host", settings.host)
         .put("changes", settings.changes).put("login", settings.access instanceof Access.Login).toString(), linger);
     Routes routes = new Routes();
     PageFiles.routes(routes);
-    new LiveRoute(swarm).routes(routes);
-    new HistoryRoutes(swarm).routes(routes);
+    new LiveRoute(swarm, visits).routes(routes);
+    new HistoryRoutes(swarm, visits).routes(routes);
     new WaitingRoutes(managers).routes(routes);
     new UsageRoute(managers).routes(routes);
     new VersionRoutes(managers).routes(routes);
     new SlotRoutes(managers).routes(routes);
-    new LogRoute(managers).routes(routes);
+    new LogRoute(managers, visits).routes(routes);
     if (settings.changes) {
       new ChangeRoutes(managers).routes(routes);
       new SlotRoutes(managers).changes(routes);
     }
-    Handler accessFilter = AccessControl.accessFilter(settings.access, settings.isSecure(), routes);
+    Handler accessFilter = AccessControl.accessFilter(settings.access, settings.isSecure(), routes, own, visits);
     routes.withHeads();
     return new WebPage(HttpEndpoint.start("the web page", List.of(settings.listener), routes, Map.of(), LIMITS,
-        accessFilter), swarm);
+        accessFilter), swarm, visits);
   }
 
   public int port() {
@@ -105,6 +110,7 @@ public final class WebPage implements AutoCloseable {
   public void close() {
     swarm.close();
     endpoint.close();
+    visits.close();
   }
 
   /** Serves the files of the page. Browsers that have the current version get {@code 304 Not Modified}. */

@@ -25,6 +25,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.Object;
 import io.swarmd.api.RaftMemberStatus.Reachability;
+import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
@@ -41,6 +42,7 @@ import io.swarmd.api.WatchRequest;
 import io.swarmd.api.v1.ReadObjectsPart;
 import io.swarmd.api.v1.ReadObjectsRequest;
 import io.swarmd.api.v1.ReplicaGrpc;
+import io.swarmd.model.access.Policy;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -57,6 +59,7 @@ public final class FakeManager implements AutoCloseable {
   private final Map<String, Object> objects = new LinkedHashMap<>();
   private final List<WatchMessage> past = new ArrayList<>();
   private final List<StreamObserver<WatchMessage>> watches = new ArrayList<>();
+  private final List<StreamObserver<WatchMessage>> policyWatches = new ArrayList<>();
   private final List<UpdateServiceRequest> serviceUpdates = new ArrayList<>();
   private String leader = "m1";
   private boolean away;
@@ -110,6 +113,7 @@ public final class FakeManager implements AutoCloseable {
     away = true;
     watches.forEach(watch -> watch.onError(Status.UNAVAILABLE.withDescription("it stops").asRuntimeException()));
     watches.clear();
+    policyWatches.clear();
   }
 
   public synchronized void comeBack() {
@@ -121,7 +125,7 @@ public final class FakeManager implements AutoCloseable {
   }
 
   synchronized int watches() {
-    return watches.size();
+    return watches.size() - policyWatches.size();
   }
 
   synchronized int reads() {
@@ -136,6 +140,7 @@ public final class FakeManager implements AutoCloseable {
       case Network network -> Object.newBuilder().setNetwork(network).build();
       case Secret secret -> Object.newBuilder().setSecret(secret).build();
       case Volume volume -> Object.newBuilder().setVolume(volume).build();
+      case Resource resource -> Object.newBuilder().setResource(resource).build();
       default -> throw new IllegalArgumentException(message.getClass().getName());
     };
   }
@@ -147,6 +152,7 @@ public final class FakeManager implements AutoCloseable {
       case TASK -> object.getTask().getId();
       case NETWORK -> object.getNetwork().getId();
       case VOLUME -> object.getVolume().getId();
+      case RESOURCE -> object.getResource().getId();
       default -> object.getSecret().getId();
     };
   }
@@ -155,6 +161,12 @@ public final class FakeManager implements AutoCloseable {
     @Override
     public void readObjects(ReadObjectsRequest request, StreamObserver<ReadObjectsPart> client) {
       synchronized (FakeManager.this) {
+        if (request.getWithPolicy()) {
+          client.onNext(ReadObjectsPart.newBuilder().setVersion(past.size())
+              .addAllObjects(objects.values().stream().filter(Object::hasResource).toList()).build());
+          client.onCompleted();
+          return;
+        }
         reads++;
         client.onNext(ReadObjectsPart.newBuilder().setVersion(past.size()).addAllObjects(objects.values()).build());
         client.onCompleted();
@@ -171,9 +183,13 @@ public final class FakeManager implements AutoCloseable {
         ((ServerCallStreamObserver<WatchMessage>) client).setOnCancelHandler(() -> {
           synchronized (FakeManager.this) {
             watches.remove(client);
+            policyWatches.remove(client);
           }
         });
         watches.add(client);
+        if (request.getEntries(0).getKind().equals(Policy.ID)) {
+          policyWatches.add(client);
+        }
       }
     }
   }

@@ -12,7 +12,10 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumePublishStatus;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.OidcProvider;
 import io.swarmd.dockerapi.http.HttpEndpoint.Listener;
+import io.swarmd.model.access.Policy;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.web.TestClient.Event;
 import io.swarmd.web.TestClient.Events;
@@ -94,6 +97,49 @@ class WebPageTest {
       assertThat(change.at("/tasks/t1").isNull()).isTrue();
       assertThat(change.at("/nodes/m1").has("reservedCpus")).isFalse();
     }
+  }
+
+  private void apply(AccessPolicy.Builder policy) {
+    manager.put(new Policy(policy.addViewers("*").build()).toResource(Optional.empty()));
+  }
+
+  @Test
+  void aPolicyClosesThePageOfThisMachineAtOnce() throws Exception {
+    try (Events events = visitor.follow("")) {
+      until(events, "t1");
+      apply(AccessPolicy.newBuilder());
+      Event event = events.next();
+      while (!event.kind().equals("again")) {
+        event = events.next();
+      }
+    }
+    for (String path : new String[] {"live", "services/s1/past", "addresses/s1", "services/s1/logs", "usage"}) {
+      assertThat(visitor.get("/api/" + path).body()).contains("this page must know its users");
+    }
+    manager.goAway();
+    assertThat(visitor.get("/api/services/s1/past").statusCode()).isEqualTo(503);
+    manager.comeBack();
+    manager.remove(Policy.ID);
+    assertThat(visitor.get("/api/admitted").statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void underAPolicyThePasswordOpensNothing() throws Exception {
+    page.close();
+    serve(false, new Access.Login("long enough"));
+    String password = "{\"password\":\"long enough\"}";
+    String cookie = visitor.post("/api/login", password).headers().firstValue("Set-Cookie").orElseThrow().split(";", 2)[0];
+    assertThat(visitor.get("/api/admitted", "Cookie", cookie).statusCode()).isEqualTo(200);
+    apply(AccessPolicy.newBuilder().setOidc(OidcProvider.newBuilder().setIssuer("https://login.example.org")));
+    assertThat(visitor.get("/api/admitted", "Cookie", cookie).body()).contains("log in first", "\"provider\":true");
+    assertThat(visitor.post("/api/login", password).body()).contains("the password opens nothing");
+  }
+
+  @Test
+  void aPageForLoginsShowsNothingWithoutAPolicy() throws Exception {
+    page.close();
+    serve(false, new Access.Provider());
+    assertThat(visitor.get("/api/live").body()).contains("the swarm has none");
   }
 
   @Test
@@ -279,7 +325,7 @@ class WebPageTest {
     assertThat(manager.serviceUpdates()).singleElement().satisfies(update -> {
       assertThat(update.getSpec().getAnnotations().getLabelsMap())
           .containsEntry("swarmd.scale.cpu", "70").containsEntry("swarmd.scale.max", "9");
-      assertThat(ServiceEntry.of(web.toBuilder().setSpec(update.getSpec()).build()))
+      assertThat(ServiceEntry.of(web.toBuilder().setSpec(update.getSpec()).build(), false))
           .contains("\"scaleRule\":\"1 to 9 tasks at CPU 70%\"", "stays until its tasks have usage figures");
     });
   }

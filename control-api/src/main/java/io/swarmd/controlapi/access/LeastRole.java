@@ -33,6 +33,7 @@ public enum LeastRole {
       MEMBER docker.swarmkit.v1.Control CreateVolume UpdateVolume RemoveVolume UpdateResource
       OPERATOR docker.swarmkit.v1.Control UpdateNode RemoveNode
       ANY_ROLE docker.swarmkit.v1.Watch Watch
+      ANY_ROLE swarmd.v1.Replica ReadObjects
       MEMBER docker.swarmkit.v1.Logs SubscribeLogs
       ANY_ROLE swarmd.v1.TaskConnections FindTask
       MEMBER swarmd.v1.TaskConnections Connect

@@ -27,7 +27,7 @@ public final class WebOptions {
 
   @Option(names = "--listen-web", paramLabel = "ADDRESS",
       description = "Where a manager serves a live page of the swarm: HOST:PORT, or a PORT of this machine only. Where others "
-          + "reach it, it needs --tlscert, --tlskey and --web-password-file, or --tlsverify with --tlscacert")
+          + "reach it, it needs --tlscert, --tlskey and --web-password-file or --web-login, or --tlsverify with --tlscacert")
   String listen = "";
 
   @Option(names = "--web-password-file", paramLabel = "FILE", description = "A file with the password that the page asks for")
@@ -36,6 +36,10 @@ public final class WebOptions {
   @Option(names = "--web-tlscacert", paramLabel = "FILE", description = "Who signs certificates that only show the page: they "
       + "neither open the Docker API nor change anything. Those of --tlscacert do")
   Path viewers;
+
+  @Option(names = "--web-login", description = "Ask for neither a password nor a certificate: only users who log in at the "
+      + "provider of the access policy see the page")
+  boolean login;
 
   @Option(names = "--web-changes",
       description = "Let the page scale services, and drain and activate nodes; else it changes nothing")
@@ -48,15 +52,19 @@ public final class WebOptions {
   /** @param tls the certificate flags */
   void check(EngineApiOptions tls) {
     if (!isAsked()) {
-      if (passwordFile != null || changes || viewers != null) {
-        throw new InvalidOption((changes ? "--web-changes" : viewers != null ? "--web-tlscacert" : "--web-password-file")
-            + " needs --listen-web, which serves the page");
+      if (passwordFile != null || changes || viewers != null || login) {
+        throw new InvalidOption((changes ? "--web-changes" : login ? "--web-login"
+            : viewers != null ? "--web-tlscacert" : "--web-password-file") + " needs --listen-web, which serves the page");
       }
       return;
     }
     HostAndPort address = address();
     if (viewers != null && passwordFile != null) {
       throw new InvalidOption("--web-tlscacert and --web-password-file: the page asks for one of them, give one");
+    }
+    if (login && (viewers != null || passwordFile != null)) {
+      throw new InvalidOption("--web-login and " + (viewers != null ? "--web-tlscacert" : "--web-password-file")
+          + ": the page asks for one of them, give one");
     }
     if (viewers != null && isLoopback(address)) {
       throw new InvalidOption("--web-tlscacert: the page at " + address
@@ -67,7 +75,7 @@ public final class WebOptions {
       if (tls.certificate == null || tls.key == null) {
         missing.add("--tlscert and --tlskey");
       }
-      if (passwordFile == null && !asksForCertificates(tls)) {
+      if (passwordFile == null && !login && !asksForCertificates(tls)) {
         missing.add("--web-password-file (or --tlsverify with --tlscacert)");
       }
       if (!missing.isEmpty()) {
@@ -92,17 +100,17 @@ public final class WebOptions {
    */
   public WebPage.Settings settings(EngineApiOptions tls, String host) {
     HostAndPort address = address();
-    Optional<Access> login = password().map(Access.Login::new);
+    Optional<Access> asked = login ? Optional.of(new Access.Provider()) : password().map(Access.Login::new);
     if (passwordFile != null) {
       SecretFile.warn("--web-password-file", passwordFile);
     }
     if (isLoopback(address)) {
       return new WebPage.Settings(new Listener.Tcp(address.host(), address.port(), Optional.empty()),
-          login.orElseGet(Access.ThisMachine::new), host, changes);
+          asked.orElseGet(Access.ThisMachine::new), host, changes);
     }
-    if (login.isPresent()) {
+    if (asked.isPresent()) {
       return new WebPage.Settings(new Listener.Tcp(address.host(), address.port(),
-          Optional.of(ClientTrust.ofNobody(tls.certificate, tls.key))), login.get(), host, changes);
+          Optional.of(ClientTrust.ofNobody(tls.certificate, tls.key))), asked.get(), host, changes);
     }
     if (viewers == null) {
       if (tls.isOnTcp()) {

@@ -9,6 +9,7 @@ import io.swarmd.api.Config;
 import io.swarmd.api.Network;
 import io.swarmd.api.Node;
 import io.swarmd.api.Object;
+import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
@@ -18,10 +19,15 @@ import io.swarmd.api.v1.DescribeReplicaResponse;
 import io.swarmd.api.v1.ReadObjectsPart;
 import io.swarmd.api.v1.ReadObjectsRequest;
 import io.swarmd.api.v1.ReplicaGrpc;
+import io.swarmd.model.access.Policy;
+import io.swarmd.model.access.Rights;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.visibility.VisibleFields;
+import io.swarmd.proto.CallingUser;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.access.StoredPolicy;
+import io.swarmd.store.access.VisibleObjects;
 import io.swarmd.store.entry.ReplicatedState;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -31,7 +37,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -44,6 +49,7 @@ public final class ReplicaService extends ReplicaGrpc.ReplicaImplBase {
 
   private final Supplier<ReplicatedState> states;
   private final Supplier<Optional<Long>> leading;
+  private final StoredPolicy policy = new StoredPolicy();
 
   /**
    * @param states returns the current committed state
@@ -80,7 +86,8 @@ public final class ReplicaService extends ReplicaGrpc.ReplicaImplBase {
       return;
     }
     ServerCallStreamObserver<ReadObjectsPart> client = (ServerCallStreamObserver<ReadObjectsPart>) observer;
-    ShownObjects parts = new ShownObjects(states.get().objects(), request.getKindsList());
+    StoreView view = states.get().objects();
+    ShownObjects parts = new ShownObjects(view, policy.rightsOf(CallingUser.current(), view), request);
     client.setOnReadyHandler(() -> {
       while (client.isReady() && parts.hasNext()) {
         client.onNext(parts.next());
@@ -142,9 +149,12 @@ public final class ReplicaService extends ReplicaGrpc.ReplicaImplBase {
     private final Iterator<? extends Message> objects;
     private boolean begun;
 
-    ShownObjects(StoreView view, List<String> kinds) {
+    ShownObjects(StoreView view, Rights rights, ReadObjectsRequest request) {
       version = view.version();
-      objects = kinds.stream().distinct().flatMap(kind -> present(KINDS.get(kind), view)).iterator();
+      VisibleObjects visible = new VisibleObjects(view, rights);
+      Stream<Message> asked = Stream.concat(view.get(Table.RESOURCE, Policy.ID).filter(any -> request.getWithPolicy()).stream(),
+          request.getKindsList().stream().distinct().flatMap(kind -> present(KINDS.get(kind), view)));
+      objects = asked.flatMap(object -> visible.shown(object).stream()).iterator();
     }
 
     private static <T extends Message> Stream<T> present(Table<T> table, StoreView view) {
@@ -177,6 +187,7 @@ public final class ReplicaService extends ReplicaGrpc.ReplicaImplBase {
         case Config config -> object.setConfig(config.toBuilder()
             .setSpec(config.getSpec().toBuilder().clearData())).build();
         case Volume volume -> object.setVolume(volume).build();
+        case Resource resource -> object.setResource(resource).build();
         default -> throw new IllegalArgumentException(message.getDescriptorForType().getName() + " is not shown");
       };
     }

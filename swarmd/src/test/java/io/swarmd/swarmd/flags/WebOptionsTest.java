@@ -42,6 +42,16 @@ class WebOptionsTest {
   }
 
   @Test
+  void theProviderStandsInForAPassword() {
+    assertThat(settings("--listen-web", "8080", "--web-login").access()).isEqualTo(new Access.Provider());
+    refused("--listen-web: others can reach 0.0.0.0:8443: add --tlscert and --tlskey", "--listen-web", "0.0.0.0:8443",
+        "--web-login");
+    refused("--web-login needs --listen-web, which serves the page", "--web-login");
+    refused("--web-login and --web-password-file: the page asks for one of them, give one", "--listen-web", "8080",
+        "--web-login", "--web-password-file", "password");
+  }
+
+  @Test
   void whatOthersReachNeedsTlsAndAWayToTellWhoComes() throws IOException {
     Path password = Files.writeString(directory.resolve("password"), "long enough");
     String others = "--listen-web: others can reach 0.0.0.0:8443: add ";

@@ -3,7 +3,7 @@ package io.swarmd.web.access;
 import java.security.cert.X509Certificate;
 import java.util.function.Predicate;
 
-/** Who may use the page. */
+/** Who may use the page. Under an access policy only users do: by a certificate, or else by a login at its provider. */
 public sealed interface Access {
 
   /** Everybody on this machine, and everybody who connects through it, for example with an SSH tunnel. */
@@ -12,10 +12,14 @@ public sealed interface Access {
   /** Everybody who knows the password. */
   record Login(String password) implements Access {}
 
+  /** Nobody, unless an access policy has a login provider. */
+  record Provider() implements Access {}
+
   /**
    * Everybody whose client certificate the TLS handshake accepted.
    *
-   * @param mayChange whether the owner of these certificates may also change things, if the page allows changes at all
+   * @param mayChange whether the owner of these certificates may also change things, if the page allows changes at all. The
+   *     others are viewers under an access policy, whatever their names.
    */
   record Certificate(Predicate<X509Certificate[]> mayChange) implements Access {
 

@@ -1,11 +1,16 @@
 package io.swarmd.web.access;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarmd.api.v1.User;
+import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.CrossOriginGuard;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.Reply;
+import io.swarmd.dockerapi.http.RequestUser;
 import io.swarmd.dockerapi.http.Routes;
+import io.swarmd.model.access.Policy;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -18,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpCookie;
 import org.eclipse.jetty.http.HttpHeader;
@@ -27,9 +33,13 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.HostPort;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Access control of the page: a filter for all requests, and the login. */
 public final class AccessControl {
+
+  private static final Logger log = LoggerFactory.getLogger(AccessControl.class);
 
   private AccessControl() {}
 
@@ -38,15 +48,19 @@ public final class AccessControl {
    *
    * @param isSecure whether browsers connect with TLS
    * @param routes gets the routes for logging in
+   * @param own clients that name no user
    */
-  public static Handler accessFilter(Access access, boolean isSecure, Routes routes) {
+  public static Handler accessFilter(Access access, boolean isSecure, Routes routes, Managers own, Visits visits) {
     Sessions sessions = new Sessions();
     if (access instanceof Access.Login(String password)) {
       new LoginRoute(password, isSecure, sessions).routes(routes);
     }
+    if (!(access instanceof Access.Certificate)) {
+      new ProviderLogin(own, visits, isSecure).routes(routes);
+    }
     // The browser's EventSource hides why a stream was refused, so the page asks here.
     routes.get("/api/admitted", call -> Reply.ok(JsonNodeFactory.instance.objectNode()));
-    return new AccessFilter(access, sessions);
+    return new AccessFilter(access, sessions, visits);
   }
 
   /**
@@ -71,10 +85,13 @@ public final class AccessControl {
 
     private final Access access;
     private final Sessions sessions;
+    private final Visits visits;
+    private final AtomicBoolean hadPolicy = new AtomicBoolean();
 
-    AccessFilter(Access access, Sessions sessions) {
+    AccessFilter(Access access, Sessions sessions, Visits visits) {
       this.access = access;
       this.sessions = sessions;
+      this.visits = visits;
     }
 
     @Override
@@ -82,31 +99,115 @@ public final class AccessControl {
       HEADERS.forEach(response.getHeaders()::put);
       Optional<Refusal> refusal = Request.getPathInContext(request).startsWith(ASKING) ? refusal(request) : Optional.empty();
       refusal.ifPresent(why -> {
+        ObjectNode answer = JsonNodeFactory.instance.objectNode().put("message", why.text);
+        if (why.offersProvider) {
+          answer.put("provider", true);
+        }
         response.setStatus(why.status);
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
-        Content.Sink.write(response, true, JsonNodeFactory.instance.objectNode().put("message", why.text) + "\n", callback);
+        Content.Sink.write(response, true, answer + "\n", callback);
       });
       return refusal.isPresent();
     }
 
-    private record Refusal(int status, String text) {}
+    /** @param offersProvider whether the page shows the button for a login at the provider */
+    private record Refusal(int status, String text, boolean offersProvider) {
+
+      static Optional<Refusal> forbidden(String text) {
+        return Optional.of(new Refusal(403, text, false));
+      }
+    }
 
     private Optional<Refusal> refusal(Request request) {
-      if (CrossOriginGuard.ask(request.getHeaders())) {
-        return Optional.of(new Refusal(403, "another site's page may not ask"));
+      Optional<Policy> policy;
+      try {
+        policy = visits.policy();
+      } catch (Failure unread) {
+        return Optional.of(new Refusal(unread.status(), unread.getMessage(), false));
       }
+      logChange(policy);
+      Optional<Refusal> refusal = foreign(request)
+          .or(() -> policy.isPresent() ? underPolicy(request, policy.get()) : withoutPolicy(request))
+          .or(() -> viewingOnly(request));
+      // A request for a login is no refusal: each visit begins with one.
+      refusal.filter(why -> policy.isPresent() && why.status == 403).ifPresent(why -> visits.audit().refused(
+          RequestUser.of(request).toBuilder().setAddress(RequestUser.address(request)).build(),
+          request.getMethod() + " " + Request.getPathInContext(request), why.text));
+      return refusal;
+    }
+
+    private void logChange(Optional<Policy> policy) {
+      if (!hadPolicy.getAndSet(policy.isPresent()) && policy.isPresent()) {
+        log.info("the cluster has an access policy: {}", switch (access) {
+          case Access.Certificate _ -> "the web page shows each user what the policy gives to their certificate";
+          case Access.Provider _ -> "users of the web page log in at its provider";
+          case Access.Login _ -> "the password no longer opens the web page, users log in at the policy's provider";
+          case Access.ThisMachine _ -> "the web page is no longer open to this machine, users log in at the policy's provider";
+        });
+      }
+    }
+
+    private Optional<Refusal> foreign(Request request) {
+      if (CrossOriginGuard.ask(request.getHeaders())) {
+        return Refusal.forbidden("another site's page may not ask");
+      }
+      return access instanceof Access.ThisMachine && !isNamedAsThisMachine(request)
+          ? Refusal.forbidden("this page is for its own machine: call it localhost") : Optional.empty();
+    }
+
+    private Optional<Refusal> viewingOnly(Request request) {
+      return access instanceof Access.Certificate(var mayChange) && !READING.contains(request.getMethod())
+          && !mayChange.test(certificates(request)) ? Refusal.forbidden("your certificate is for viewing only") : Optional.empty();
+    }
+
+    private Optional<Refusal> withoutPolicy(Request request) {
       return switch (access) {
-        case Access.Certificate(var mayChange) -> READING.contains(request.getMethod()) || mayChange.test(certificates(request))
-            ? Optional.empty() : Optional.of(new Refusal(403, "your certificate is for viewing only"));
-        case Access.ThisMachine() -> isNamedAsThisMachine(request) ? Optional.empty()
-            : Optional.of(new Refusal(403, "this page is for its own machine: call it localhost"));
-        case Access.Login login -> LoginRoute.PATH.equals(Request.getPathInContext(request)) || isLoggedIn(request)
-            ? Optional.empty() : Optional.of(new Refusal(401, "log in first"));
+        case Access.Certificate _, Access.ThisMachine _ -> Optional.empty();
+        case Access.Provider _ -> Refusal.forbidden("this page is for the users of an access policy, and the swarm has none");
+        case Access.Login _ -> LoginRoute.PATH.equals(Request.getPathInContext(request)) || isLoggedIn(request)
+            ? Optional.empty() : Optional.of(new Refusal(401, "log in first", false));
       };
     }
 
+    /** Sets the request's user (teams sheet, 6.1). Neither the password nor an account on this machine names one. */
+    private Optional<Refusal> underPolicy(Request request, Policy policy) {
+      String path = Request.getPathInContext(request);
+      User user;
+      if (access instanceof Access.Certificate(var isOfUsers)) {
+        X509Certificate[] chain = certificates(request);
+        user = RequestUser.ofConnection(request).orElseThrow();
+        if (!isOfUsers.test(chain)) {
+          user = User.newBuilder().setWay(User.Way.VIEWER_LISTENER).setName(user.getName()).build();
+        }
+        // A connection can outlast its certificate.
+        if (Instant.now().isAfter(chain[0].getNotAfter().toInstant())) {
+          RequestUser.set(request, user);
+          return Refusal.forbidden("your certificate has expired");
+        }
+      } else if (!policy.message().hasOidc()) {
+        return Refusal.forbidden("the swarm has an access policy, so this page must know its users: "
+            + "give the policy a login provider (oidc), or serve the page with client certificates");
+      } else if (LoginRoute.PATH.equals(path)) {
+        return Optional.of(new Refusal(403, "the swarm has an access policy, so the password opens nothing", true));
+      } else if (ProviderLogin.PATHS.contains(path)) {
+        return Optional.empty();
+      } else {
+        UserSessions users = visits.sessions();
+        String cookies = String.join("; ", request.getHeaders().getValuesList(HttpHeader.COOKIE));
+        Optional<User> known = users.user(users.ticket(Optional.of(cookies)), policy, Instant.now());
+        if (known.isEmpty()) {
+          return Optional.of(new Refusal(401, "log in first", true));
+        }
+        user = known.get();
+      }
+      Visit visit = new Visit(user.toBuilder().setAddress(RequestUser.address(request)).build(), Optional.of(policy));
+      RequestUser.set(request, visit.user());
+      return visit.rights().isKnown() ? Optional.empty()
+          : Optional.of(new Refusal(403, visit.refusal(), user.getWay() == User.Way.OIDC));
+    }
+
     private static X509Certificate[] certificates(Request request) {
-      return request.getConnectionMetaData().getConnection().getEndPoint().getSslSessionData().peerCertificates();
+      return RequestUser.certificates(request).toArray(X509Certificate[]::new);
     }
 
     /**
@@ -187,8 +288,8 @@ public final class AccessControl {
         TimeUnit.SECONDS.sleep(1);
         throw new Failure(401, "the password is wrong");
       }
-      return new Reply.Text(200, "", Map.of("Set-Cookie", sessions.cookie() + "=" + sessions.begin(Instant.now())
-          + "; Path=/; HttpOnly; SameSite=Strict; Max-Age=" + Sessions.LONGEST.toSeconds() + (isSecure ? "; Secure" : "")));
+      return new Reply.Text(200, "",
+          Sessions.setCookie(sessions.cookie(), sessions.begin(Instant.now()), Sessions.LONGEST, isSecure));
     }
 
     private static byte[] bytes(String text) {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -52,7 +53,13 @@ final class Sessions {
         && now.getEpochSecond() < Long.parseLong(parts[0]);
   }
 
-  private String sign(String text) {
+  /** The header that gives a browser a cookie which scripts cannot read, and other sites cannot send. */
+  static Map<String, String> setCookie(String name, String value, Duration life, boolean isSecure) {
+    return Map.of("Set-Cookie",
+        name + "=" + value + "; Path=/; HttpOnly; SameSite=Strict; Max-Age=" + life.toSeconds() + (isSecure ? "; Secure" : ""));
+  }
+
+  String sign(String text) {
     try {
       Mac mac = Mac.getInstance(KIND);
       mac.init(key);

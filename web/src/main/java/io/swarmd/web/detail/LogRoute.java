@@ -9,10 +9,12 @@ import io.swarmd.api.LogStream;
 import io.swarmd.api.LogSubscriptionOptions;
 import io.swarmd.api.SubscribeLogsRequest;
 import io.swarmd.dockerapi.cluster.Managers;
+import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.dockerapi.log.LineFormat;
 import io.swarmd.dockerapi.log.LogReading;
+import io.swarmd.web.access.Visits;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -27,18 +29,20 @@ public final class LogRoute {
   private static final int LINES = 100;
 
   private final Managers managers;
+  private final Visits visits;
   private final Semaphore free = new Semaphore(MAX);
 
-  public LogRoute(Managers managers) {
+  public LogRoute(Managers managers, Visits visits) {
+    this.visits = visits;
     this.managers = managers;
   }
 
   public void routes(Routes routes) {
-    routes.get("/api/services/{id}/logs", call -> follow(LogSelector.newBuilder().addServiceIds(call.variable("id"))))
-        .get("/api/tasks/{id}/logs", call -> follow(LogSelector.newBuilder().addTaskIds(call.variable("id"))));
+    routes.get("/api/services/{id}/logs", call -> follow(call, LogSelector.newBuilder().addServiceIds(call.variable("id"))))
+        .get("/api/tasks/{id}/logs", call -> follow(call, LogSelector.newBuilder().addTaskIds(call.variable("id"))));
   }
 
-  private Reply follow(LogSelector.Builder selector) {
+  private Reply follow(Call call, LogSelector.Builder selector) {
     SubscribeLogsRequest request = SubscribeLogsRequest.newBuilder().setSelector(selector)
         .setOptions(LogSubscriptionOptions.newBuilder().setFollow(true).setTail(-1 - LINES)).build();
     return new Reply.Stream("text/event-stream", (out, client) -> {
@@ -46,16 +50,16 @@ public final class LogRoute {
         out.write(new LogEvents().failure(MAX + " logs are read already: close one"));
         return;
       }
-      try {
-        copy(request, out, client);
+      try (Visits.OpenStream stream = visits.open(call).orElseThrow(() -> new IOException("the user has lost access"))) {
+        copy(request, out, client, stream.context());
       } finally {
         free.release();
       }
     });
   }
 
-  private void copy(SubscribeLogsRequest request, OutputStream out, Reply.Client client) throws IOException {
-    Context.CancellableContext reading = Context.current().withCancellation();
+  private void copy(SubscribeLogsRequest request, OutputStream out, Reply.Client client,
+      Context.CancellableContext reading) throws IOException {
     client.onGone(() -> reading.cancel(null));
     Context before = reading.attach();
     try {
@@ -64,7 +68,6 @@ public final class LogRoute {
       new LogReading(managers, request, new LogEvents()).copy(out);
     } finally {
       reading.detach(before);
-      reading.cancel(null);
     }
   }
 

@@ -33,10 +33,11 @@ public final class ServiceEntry {
 
   private ServiceEntry() {}
 
-  public static String of(Service service) {
+  /** @param isForeign whether the reader may neither change the service nor read its log */
+  public static String of(Service service, boolean isForeign) {
     ServiceSpec spec = service.getSpec();
     TaskSpec task = spec.getTask();
-    Entry entry = Entry.of(spec.getAnnotations())
+    Entry entry = Entry.of(spec.getAnnotations()).flag("foreign", isForeign)
         .text("image", task.getContainer().getImage().replaceFirst("@sha256:.*", ""))
         .text("mode", ServiceMode.of(service).name().toLowerCase(Locale.ROOT).replace('_', '-'))
         .number("replicas", spec.hasReplicatedJob() ? spec.getReplicatedJob().getMaxConcurrent()

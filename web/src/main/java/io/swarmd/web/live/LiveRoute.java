@@ -3,19 +3,21 @@ package io.swarmd.web.live;
 import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
+import io.swarmd.web.access.Visit;
+import io.swarmd.web.access.Visits;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.zip.GZIPOutputStream;
 
 /**
  * Sends the state of the swarm to a browser as server-sent events: first everything, or what a reconnecting browser missed, then
  * all changes.
  */
-public record LiveRoute(LiveSwarm swarm) {
+public record LiveRoute(LiveSwarm swarm, Visits visits) {
 
   /** After this time without changes an empty event is sent, as browsers take a silent connection for a broken one. */
   private static final long HEARTBEAT_MILLIS = 10_000;
@@ -31,33 +33,53 @@ public record LiveRoute(LiveSwarm swarm) {
     String after = call.header("Last-Event-ID").orElse(call.text("after"));
     return new Reply.Stream("text/event-stream", packed ? Map.of("Content-Encoding", GZIP) : Map.of(), (out, client) -> {
       OutputStream events = packed ? new GZIPOutputStream(out, BUFFER, true) : out;
-      Optional<LiveUpdates> updates = swarm.join();
-      if (updates.isEmpty()) {
-        write(events, Optional.empty(), "full", "{\"most\":" + LiveSwarm.MAX_VIEWERS + "}");
-        events.close();
-        return;
+      Optional<Visits.OpenStream> opened = visits.open(call);
+      if (opened.isPresent()) {
+        try (Visits.OpenStream stream = opened.get()) {
+          client.onGone(() -> stream.context().cancel(null));
+          if (!follow(stream, after, events)) {
+            write(events, Optional.empty(), "full", "{\"most\":" + LiveSwarm.MAX_VIEWERS + "}");
+            events.close();
+            return;
+          }
+        }
       }
-      AtomicBoolean gone = new AtomicBoolean();
-      client.onGone(() -> {
-        gone.set(true);
-        updates.get().wake();
-      });
-      try {
-        sendUpdates(updates.get(), after, events, gone);
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-        throw new IOException(interrupted);
-      } finally {
-        swarm.leave();
-      }
+      // The policy has changed or the session has ended. The browser's next request finds out what that means.
+      write(events, Optional.empty(), "again", "{}");
+      events.close();
     });
   }
 
-  private static void sendUpdates(LiveUpdates updates, String after, OutputStream out, AtomicBoolean gone)
+  /** Sends events until the stream must end. Returns false at once if there are too many. */
+  private boolean follow(Visits.OpenStream stream, String after, OutputStream events) throws IOException {
+    Visit visit = stream.visit();
+    Optional<LiveUpdates> updates = swarm.join(visit);
+    if (updates.isEmpty()) {
+      return false;
+    }
+    try {
+      stream.context().addListener(ended -> updates.get().wake(), Runnable::run);
+      if (visit.policy().isPresent()) {
+        write(events, Optional.empty(), "user", visit.json().toString());
+      }
+      sendUpdates(updates.get(), after, events, stream.context()::isCancelled);
+      return true;
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new IOException(interrupted);
+    } finally {
+      swarm.leave(visit);
+    }
+  }
+
+  private static void sendUpdates(LiveUpdates updates, String after, OutputStream out, BooleanSupplier ended)
       throws IOException, InterruptedException {
     String position = after;
-    while (!gone.get()) {
-      LiveUpdates.Part part = updates.next(position, HEARTBEAT_MILLIS, gone::get);
+    while (true) {
+      LiveUpdates.Part part = updates.next(position, HEARTBEAT_MILLIS, ended);
+      if (ended.getAsBoolean()) {
+        return;
+      }
       position = part.position();
       for (int at = 1; at <= part.messages().size(); at++) {
         // Only the last event has an id: a browser that is cut off earlier gets all of them again.

@@ -10,6 +10,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.WatchActionKind;
 import io.swarmd.api.WatchMessage;
+import io.swarmd.model.access.Rights;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.web.entry.NamedEntry;
@@ -35,6 +36,7 @@ import java.util.TreeSet;
 final class LiveState {
 
   private final LiveItems items;
+  private final Rights rights;
   private final LatestEvents latest;
   private final History history = new History();
   private final Reservations reservations = new Reservations();
@@ -42,7 +44,8 @@ final class LiveState {
   /** The kind of each known object, by id. */
   private final Map<String, Kind> known = new HashMap<>();
 
-  LiveState(LiveItems items) {
+  LiveState(LiveItems items, Rights rights) {
+    this.rights = rights;
     this.items = items;
     this.latest = new LatestEvents(items);
   }
@@ -87,7 +90,7 @@ final class LiveState {
       case NODE -> put(object.getNode(), touched);
       case SERVICE -> {
         Service service = object.getService();
-        put(Kind.SERVICES, service.getId(), ServiceEntry.of(service));
+        put(Kind.SERVICES, service.getId(), ServiceEntry.of(service, !rights.owns(service.getSpec().getAnnotations())));
         SwarmEvent.of(service).forEach(latest::add);
       }
       case TASK -> put(object.getTask(), touched);

@@ -1,25 +1,33 @@
 package io.swarmd.web.live;
 
 import io.grpc.Context;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.ListNodesRequest;
+import io.swarmd.api.Meta;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.Object;
 import io.swarmd.api.RaftMemberStatus.Reachability;
 import io.swarmd.api.Version;
+import io.swarmd.api.WatchActionKind;
 import io.swarmd.api.WatchMessage;
 import io.swarmd.api.WatchRequest;
+import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.ReadObjectsPart;
 import io.swarmd.api.v1.ReadObjectsRequest;
 import io.swarmd.api.v1.ReplicaGrpc;
+import io.swarmd.api.v1.User;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.model.access.Rights;
+import io.swarmd.web.access.Visit;
 import io.swarmd.web.entry.Entry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,22 +35,54 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Watches the swarm once for all browsers, and only while there are any. Thread-safe. */
+/**
+ * Watches the swarm for browsers, and only while there are any: once for all of them, or under an access policy once for each
+ * user. The manager decides what each watch gets, so nothing is filtered here. Thread-safe.
+ */
 public final class LiveSwarm implements AutoCloseable {
 
   /** Limit of browsers that watch at the same time. */
   public static final int MAX_VIEWERS = 100;
+  /** Limit of watches, as each holds what its user sees of the swarm. */
+  public static final int MAX_WATCHES = 50;
 
-  private record Running(LiveUpdates updates, Watcher watcher) {}
+  /** Whose watch a browser reads. A new policy gets new watches, so nothing that was seen under the old one stays. */
+  private record Reader(User user, Optional<AccessPolicy> policy) {
+
+    /**
+     * Users who only look share a stand-in, whose rights no policy changes. Others share nothing: the next policy may give one of
+     * them more, and the manager applies it before this server has heard of it.
+     */
+    static Reader of(Visit visit) {
+      Rights rights = visit.rights();
+      return new Reader(rights.seesAll() && !rights.admin() && rights.teams().isEmpty()
+          ? User.newBuilder().setWay(User.Way.VIEWER_LISTENER).build() : visit.user().toBuilder().clearAddress().build(),
+          visit.rules());
+    }
+  }
+
+  private static final class Running {
+
+    private final LiveUpdates updates;
+    private final Watcher watcher;
+    private int viewers;
+    private long visits;
+
+    Running(LiveUpdates updates, Watcher watcher) {
+      this.updates = updates;
+      this.watcher = watcher;
+    }
+  }
 
   private final Managers managers;
   private final String own;
   private final Duration linger;
-  private Optional<Running> running = Optional.empty();
+  /** The oldest first. */
+  private final Map<Reader, Running> running = new LinkedHashMap<>();
   private int viewers;
-  private long visits;
 
   /**
+   * @param managers clients that name no user
    * @param own facts about this page, in JSON
    * @param linger how long to keep watching without browsers, as a reload disconnects only for a moment
    */
@@ -53,61 +93,72 @@ public final class LiveSwarm implements AutoCloseable {
   }
 
   /** Adds a browser, until {@link #leave}; empty when there are too many. */
-  synchronized Optional<LiveUpdates> join() {
-    if (viewers >= MAX_VIEWERS) {
+  synchronized Optional<LiveUpdates> join(Visit visit) {
+    Reader reader = Reader.of(visit);
+    unused().stream().filter(other -> running.get(other).watcher.context.isCancelled()).forEach(this::end);
+    if (!running.containsKey(reader) && running.size() >= MAX_WATCHES) {
+      unused().stream().findFirst().ifPresent(this::end);
+    }
+    if (viewers >= MAX_VIEWERS || (!running.containsKey(reader) && running.size() >= MAX_WATCHES)) {
       return Optional.empty();
     }
-    viewers++;
-    visits++;
-    if (running.isEmpty()) {
-      LiveUpdates updates = new LiveUpdates();
+    Running watch = running.computeIfAbsent(reader, first -> {
+      LiveUpdates updates = new LiveUpdates(visit.rights());
       updates.setSwarmItem("page", own);
-      running = Optional.of(new Running(updates, Watcher.start(managers, updates)));
-    }
-    return running.map(Running::updates);
+      return new Running(updates, Watcher.start(managers.as(reader.user), updates, visit.rights().seesAll()));
+    });
+    viewers++;
+    watch.viewers++;
+    watch.visits++;
+    return Optional.of(watch.updates);
   }
 
-  synchronized void leave() {
+  private List<Reader> unused() {
+    return running.entrySet().stream().filter(one -> one.getValue().viewers == 0).map(Map.Entry::getKey).toList();
+  }
+
+  synchronized void leave(Visit visit) {
+    Reader reader = Reader.of(visit);
+    Running watch = running.get(reader);
     viewers--;
-    long last = visits;
-    if (viewers == 0) {
+    if (watch != null && --watch.viewers == 0) {
+      long last = watch.visits;
       CompletableFuture.delayedExecutor(linger.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
-          .execute(() -> endUnlessVisited(last));
+          .execute(() -> endUnlessVisited(reader, watch, last));
     }
   }
 
-  private synchronized void endUnlessVisited(long last) {
-    if (viewers == 0 && visits == last) {
-      close();
+  private synchronized void endUnlessVisited(Reader reader, Running watch, long last) {
+    if (watch.visits == last && running.remove(reader, watch)) {
+      watch.watcher.close();
     }
   }
 
-  synchronized boolean isFollowing() {
-    return running.isPresent();
+  private void end(Reader reader) {
+    running.remove(reader).watcher.close();
   }
 
   /** Returns the past tasks of a service as JSON, by task id, the newest first. */
-  public List<Map.Entry<String, String>> past(String serviceId) {
-    return read(state -> state.history().ofService(serviceId));
+  public List<Map.Entry<String, String>> past(Visit visit, String serviceId) {
+    return read(visit, state -> state.history().ofService(serviceId));
   }
 
   /** Returns the addresses of all tasks of a service or on a network: by task, then by network. */
-  public Map<String, Map<String, String>> addresses(String serviceOrNetworkId) {
-    return read(state -> state.history().addresses(serviceOrNetworkId));
+  public Map<String, Map<String, String>> addresses(Visit visit, String serviceOrNetworkId) {
+    return read(visit, state -> state.history().addresses(serviceOrNetworkId));
   }
 
-  private <R> R read(Function<LiveState, R> reading) {
+  private <R> R read(Visit visit, Function<LiveState, R> reading) {
     Optional<Running> now;
     synchronized (this) {
-      now = running;
+      now = Optional.ofNullable(running.get(Reader.of(visit)));
     }
     return now.orElseThrow(() -> new Failure(503, "nobody watches the swarm: open the page first")).updates.read(reading);
   }
 
   @Override
   public synchronized void close() {
-    running.ifPresent(now -> now.watcher.close());
-    running = Optional.empty();
+    List.copyOf(running.keySet()).forEach(this::end);
   }
 
   /**
@@ -127,16 +178,18 @@ public final class LiveSwarm implements AutoCloseable {
 
     private final Managers managers;
     private final LiveUpdates updates;
+    private final boolean seesAll;
     private final Context.CancellableContext context = Context.ROOT.withCancellation();
     private String leader = "";
 
-    private Watcher(Managers managers, LiveUpdates updates) {
+    private Watcher(Managers managers, LiveUpdates updates, boolean seesAll) {
+      this.seesAll = seesAll;
       this.managers = managers;
       this.updates = updates;
     }
 
-    static Watcher start(Managers managers, LiveUpdates updates) {
-      Watcher watcher = new Watcher(managers, updates);
+    static Watcher start(Managers managers, LiveUpdates updates, boolean seesAll) {
+      Watcher watcher = new Watcher(managers, updates, seesAll);
       Thread.ofVirtual().name("web-publish").start(updates::publish);
       Thread.ofVirtual().name("web-changes").start(watcher.context.wrap(watcher::follow));
       Thread.ofVirtual().name("web-managers").start(watcher.context.wrap(watcher::pollManagers));
@@ -145,18 +198,39 @@ public final class LiveSwarm implements AutoCloseable {
 
     private void follow() {
       while (!context.isCancelled()) {
-        try {
-          Iterator<WatchMessage> messages = managers.watch().watch(request(read()));
-          while (messages.hasNext()) {
-            WatchMessage message = messages.next();
-            updates.change(state -> state.take(message.getEventsList(), Instant.now()));
-          }
+        try (Context.CancellableContext attempt = context.withCancellation()) {
+          attempt.run(this::watch);
         } catch (StatusRuntimeException broken) {
           reportError(reason(broken));
+          stopIfDenied(broken);
         } catch (Failure noManager) {
           reportError(noManager.getMessage());
         }
         pause(RETRY_MILLIS);
+      }
+    }
+
+    private void watch() {
+      for (Iterator<WatchMessage> messages = managers.watch().watch(request(read())); messages.hasNext(); ) {
+        WatchMessage message = messages.next();
+        updates.change(state -> state.take(message.getEventsList(), Instant.now()));
+        if (!seesAll && message.getEventsList().stream().anyMatch(Watcher::mayChangeOwner)) {
+          return;
+        }
+      }
+    }
+
+    /** A service that moves between teams takes its tasks along, but they have no events. So everything is read again. */
+    private static boolean mayChangeOwner(WatchMessage.Event event) {
+      Meta meta = event.getObject().getService().getMeta();
+      return event.getObject().hasService() && (event.getAction() == WatchActionKind.WATCH_ACTION_REMOVE
+          || (event.getAction() == WatchActionKind.WATCH_ACTION_CREATE && !meta.getCreatedAt().equals(meta.getUpdatedAt())));
+    }
+
+    /** The policy has changed, so the streams of this watch end. Each further try would be a line of the audit log. */
+    private void stopIfDenied(StatusRuntimeException refused) {
+      if (refused.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
+        context.cancel(null);
       }
     }
 
@@ -200,6 +274,7 @@ public final class LiveSwarm implements AutoCloseable {
           pause(POLL_MILLIS);
         } catch (StatusRuntimeException noLeader) {
           updates.setSwarmItem("managers", new Entry().text("trouble", reason(noLeader)).toString());
+          stopIfDenied(noLeader);
           pause(RETRY_MILLIS);
         } catch (Failure noManager) {
           pause(POLL_MILLIS);

@@ -1,5 +1,6 @@
 package io.swarmd.web.live;
 
+import io.swarmd.model.access.Rights;
 import io.swarmd.web.live.LiveItems.Kind;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -32,9 +33,14 @@ final class LiveUpdates {
   /** Distinguishes the positions of this object from those of an earlier one. */
   private final String name = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
   private final LiveItems items = new LiveItems();
-  private final LiveState state = new LiveState(items);
+  private final LiveState state;
   private final Messages messages = new Messages();
   private boolean ended;
+
+  /** @param rights of those who read the messages */
+  LiveUpdates(Rights rights) {
+    state = new LiveState(items, rights);
+  }
 
   synchronized void change(Consumer<LiveState> change) {
     change.accept(state);

@@ -6,7 +6,10 @@ const AGAIN_MILLIS = 1000;
 const SILENCE_MILLIS = 25_000;
 const HIDDEN_MILLIS = 60_000;
 
-/** The state of the connection: live, lost (since when), full, or closed for users without a login. */
+/**
+ * The state of the connection: live, lost (since when), full, or closed for users without a login. Under an access
+ * policy it has the user, and whether the login is at the provider.
+ */
 export const connection = {state: 'first', since: Date.now() / 1000};
 
 let source;
@@ -40,17 +43,28 @@ function disconnect() {
   source = undefined;
 }
 
+/** Drops what was shown: this user may no longer see it. */
+function shutOut(status, reply) {
+  disconnect();
+  forget();
+  connection.provider = Boolean(reply.provider);
+  connection.why = status === 403 ? reply.message : '';
+  become(status === 401 || reply.provider ? 'login' : 'refused');
+}
+
+function forget() {
+  take({}, true);
+  position = '';
+  connection.user = undefined;
+  changed();
+}
+
 /** Finds out why a stream was refused, as browsers do not say it. */
 async function askWhy() {
   try {
     const answer = await fetch('api/admitted');
-    if (answer.status === 401) {
-      become('login');
-      return;
-    }
-    if (answer.status === 403) {
-      connection.why = (await answer.json()).message;
-      become('refused');
+    if (answer.status === 401 || answer.status === 403) {
+      shutOut(answer.status, await answer.json());
       return;
     }
   } catch {
@@ -66,7 +80,18 @@ export function connect() {
   disconnect();
   lastSign = Date.now();
   source = new EventSource(`api/live?after=${encodeURIComponent(position)}`);
-  source.addEventListener('whole', event => receive(event, true));
+  let user;
+  source.addEventListener('user', event => {
+    user = JSON.parse(event.data);
+  });
+  source.addEventListener('whole', event => {
+    connection.user = user;
+    receive(event, true);
+  });
+  source.addEventListener('again', () => {
+    forget();
+    connect();
+  });
   source.addEventListener('changes', event => receive(event, false));
   source.addEventListener('sign', event => receive(event));
   source.addEventListener('full', () => {
@@ -110,9 +135,8 @@ export async function ask(path, body) {
   }
   const text = await answer.text();
   const reply = text.startsWith('{') ? JSON.parse(text) : {};
-  if (answer.status === 401 && path !== 'api/login') {
-    disconnect();
-    become('login');
+  if (answer.status === 401 && !path.startsWith('api/login')) {
+    shutOut(answer.status, reply);
   }
   if (!answer.ok) {
     throw new Error(reply.message ?? `swarmd answers ${answer.status}`);

@@ -1,9 +1,10 @@
 // Shows the effect of draining a node before it happens.
 
 import {ask} from './connection.js';
-import {make} from './dom.js';
+import {make, show} from './dom.js';
 import {nodeName, taskName} from './facts.js';
-import {fact, swarm} from './swarm.js';
+import {swarm} from './swarm.js';
+import {mayChangeNodes, seesAll} from './user.js';
 import {count} from './words.js';
 import {explanation} from './waiting.js';
 
@@ -57,7 +58,7 @@ export function drain(nodeId) {
 
   async function preview() {
     answer.replaceChildren(description(await ask(`api/nodes/${nodeId}/drain`)));
-    if (fact('page').changes) {
+    if (mayChangeNodes()) {
       answer.append(make('p', {class: 'buttons'}, button('Drain now', become('drain'))));
     }
   }
@@ -65,13 +66,14 @@ export function drain(nodeId) {
   return {
     element: make('section', {class: 'panel'}, buttons, answer),
     update(node) {
-      const key = `${node.availability} ${fact('page').changes}`;
+      const key = `${node.availability} ${mayChangeNodes()}`;
+      show(this.element, seesAll());
       if (shown !== key) {
         shown = key;
         answer.replaceChildren();
         buttons.replaceChildren(...[
-          node.availability !== 'drain' && button('What would draining do?', preview),
-          node.availability !== 'active' && fact('page').changes && button('Take tasks again', become('active')),
+          node.availability !== 'drain' && seesAll() && button('What would draining do?', preview),
+          node.availability !== 'active' && mayChangeNodes() && button('Take tasks again', become('active')),
         ].filter(one => one));
       }
     },

@@ -6,7 +6,7 @@ import {list, make, set, show, write} from './dom.js';
 import {find} from './facts.js';
 import {events} from './events.js';
 import {home} from './home.js';
-import {login} from './login.js';
+import {finishLogin, login} from './login.js';
 import {node} from './node.js';
 import {names} from './names.js';
 import {networks} from './networks.js';
@@ -14,6 +14,7 @@ import {service} from './service.js';
 import {services} from './services.js';
 import {fact, isKnown} from './swarm.js';
 import {followUsage} from './usage.js';
+import {userLine} from './user.js';
 import {volumes} from './volumes.js';
 import {clock} from './words.js';
 
@@ -30,15 +31,17 @@ const search = document.getElementById('search');
 const nav = document.getElementById('nav');
 const banners = document.getElementById('banners');
 const link = document.getElementById('link');
+const updateUser = userLine(document.getElementById('user'));
 
 let page;
 let shown;
+let shownUser;
 let frame = 0;
 let fault = '';
 
 function wanted() {
   if (connection.state === 'login') {
-    return 'login';
+    return connection.provider ? 'provider' : 'login';
   }
   return isKnown() ? location.hash.replace(/^#\/?/, '') : 'empty';
 }
@@ -59,7 +62,7 @@ function empty() {
 
 function pageOf(name) {
   const [kind, id] = name.split('/');
-  if (name === 'login') {
+  if (connection.state === 'login') {
     return login();
   }
   return name === 'empty' ? empty() : THINGS[kind] && id ? THINGS[kind](id) : (PAGES[kind] ?? PAGES[''])[1]();
@@ -88,7 +91,8 @@ function update() {
   frame = 0;
   find();
   const name = wanted();
-  if (name !== shown) {
+  if (name !== shown || JSON.stringify(connection.user) !== shownUser) {
+    shownUser = JSON.stringify(connection.user);
     page?.leave?.();
     page = pageOf(name);
     main.replaceChildren(page.element);
@@ -111,6 +115,7 @@ function update() {
     (element, [key]) => set(element, 'aria-current', key === name.split('/')[0] && 'page'));
   show(search, isKnown() && name !== 'login');
   list(banners, banner(), text => text, text => make('p', {class: 'banner'}, text));
+  updateUser();
   write(link, connection.state === 'live' ? 'live' : connection.state === 'first' ? '' : 'not live');
   link.className = `link ${connection.state}`;
 }
@@ -136,5 +141,5 @@ addEventListener('keydown', event => {
 });
 onScheme(soon);
 setInterval(soon, AGES_MILLIS);
-start(soon);
 soon();
+finishLogin().then(() => start(soon));

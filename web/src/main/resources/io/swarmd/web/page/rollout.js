@@ -3,8 +3,8 @@
 import {ask} from './connection.js';
 import {cells, list, make, show, table, write} from './dom.js';
 import {role, runs, tasksOf} from './facts.js';
-import {fact} from './swarm.js';
 import {usage} from './usage.js';
+import {mayChange} from './user.js';
 
 const GROUPS = {canary: 'Canaries', next: 'Next set', serving: 'Present version', kept: 'Kept set'};
 const COLUMNS = ['Tasks', 'Run', 'Traffic', 'Errors'];
@@ -66,7 +66,7 @@ export function rollout(id) {
         cells(row, COLUMNS, [GROUPS[one], `${tasks.filter(runs).length} of ${tasks.length}`, traffic[one] ?? 'yes',
           isCounted ? errors(tasks) : 'not counted']);
       });
-      show(buttons, Boolean(fact('page').changes));
+      show(buttons, mayChange(id));
       show(promote, Boolean(service.trial));
     },
   };

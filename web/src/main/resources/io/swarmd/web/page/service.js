@@ -11,9 +11,10 @@ import {rollout} from './rollout.js';
 import {scaling, scalingByLoad} from './scaling.js';
 import {replicas} from './services.js';
 import {slots} from './slots.js';
-import {fact, swarm} from './swarm.js';
+import {swarm} from './swarm.js';
 import {taskTable, worstFirst} from './tasks.js';
 import {usage} from './usage.js';
+import {mayChange, owns} from './user.js';
 import {versions} from './versions.js';
 import {waiting} from './waiting.js';
 import {ago, cpus, memory, moment} from './words.js';
@@ -146,7 +147,8 @@ export function service(id) {
       }
       write(standing, replicas(one) + (one.mode.endsWith('job') ? '' : ' run')
         + (one.mode.startsWith('global') ? ', one on each node' : ''));
-      show(size.element, Boolean(fact('page').changes) && one.mode === 'replicated');
+      show(size.element, mayChange(id) && one.mode === 'replicated');
+      show(output.element, owns(id));
       size.update(one);
       load.update(one, !size.element.hidden);
       update.update(one);

@@ -2,7 +2,8 @@
 
 import {ask} from './connection.js';
 import {cells, list, make, show, table, write} from './dom.js';
-import {fact, swarm} from './swarm.js';
+import {swarm} from './swarm.js';
+import {mayChange} from './user.js';
 
 const COLUMNS = ['Slot', 'Data on', 'State', ''];
 /** Minimum time between two requests. */
@@ -37,7 +38,7 @@ export function slots(id) {
   }
 
   function fill() {
-    const mayForget = slot => Boolean(fact('page').changes) && slot.use !== 'in-use';
+    const mayForget = slot => mayChange(id) && slot.use !== 'in-use';
     show(whole, shown.length > 0 || question.hasChildNodes());
     list(body, shown, slot => `${slot.slot} ${slot.node} ${mayForget(slot)} ${swarm.nodes.has(slot.node)}`, slot => {
       const row = make('tr');

@@ -2,7 +2,7 @@
 
 import {ask} from './connection.js';
 import {cells, list, make, table, write} from './dom.js';
-import {fact} from './swarm.js';
+import {mayChange} from './user.js';
 import {ago} from './words.js';
 
 const COLUMNS = ['Version', 'Changes', 'Update', 'Age', ''];
@@ -30,7 +30,7 @@ export function versions(id) {
     const present = shown[0]?.number;
     list(body, shown, version => `${version.number} ${version.number === present}`, version => {
       const row = make('tr');
-      row.back = fact('page').changes && version.number !== present ? back(version.number) : '';
+      row.back = mayChange(id) && version.number !== present ? back(version.number) : '';
       return row;
     }, (row, version) => cells(row, COLUMNS,
       [version.number, version.changes, version.update, ago(version.since), row.back]));

@@ -1,0 +1,232 @@
+package io.swarmd.web.access;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.v1.CheckIdTokenRequest;
+import io.swarmd.api.v1.GetLoginProviderRequest;
+import io.swarmd.api.v1.LoginGrpc;
+import io.swarmd.api.v1.LoginProvider;
+import io.swarmd.api.v1.OidcProvider;
+import io.swarmd.api.v1.User;
+import io.swarmd.dockerapi.cluster.Managers;
+import io.swarmd.dockerapi.http.Call;
+import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.dockerapi.http.Reply;
+import io.swarmd.dockerapi.http.Routes;
+import io.swarmd.model.access.Policy;
+import io.swarmd.proto.ProviderClient;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Logs users in at the policy's provider, by the code flow with PKCE (teams sheet, 6.2). The provider sends the browser back to
+ * the page, whose script passes the code on: so no request of another site has to be let in. A login under way is only a cookie.
+ * State, nonce and verifier are signatures of it, so nobody can fill the server's memory or finish another browser's login.
+ */
+final class ProviderLogin {
+
+  private static final String BEGIN = "/api/login/begin";
+  private static final String FINISH = "/api/login/finish";
+  private static final String LOGOUT = "/api/logout";
+  /** These need no user. */
+  static final Set<String> PATHS = Set.of(BEGIN, FINISH, LOGOUT);
+
+  private static final Duration LONGEST = Duration.ofMinutes(10);
+  private static final long ANSWER_SECONDS = 30;
+  private static final int AT_A_TIME = 16;
+  private static final JsonMapper JSON = new JsonMapper();
+
+  private final Managers own;
+  private final Visits visits;
+  private final boolean isSecure;
+  private final Sessions signatures = new Sessions();
+  private final Semaphore free = new Semaphore(AT_A_TIME, true);
+
+  /** @param own clients that name no user */
+  ProviderLogin(Managers own, Visits visits, boolean isSecure) {
+    this.own = own;
+    this.visits = visits;
+    this.isSecure = isSecure;
+  }
+
+  void routes(Routes routes) {
+    routes.post(BEGIN, call -> limited(this::begin, call)).post(FINISH, call -> limited(this::finish, call))
+        .post(LOGOUT, this::logOut);
+  }
+
+  /** Everybody may call these routes, and they ask the leader and the provider. */
+  private Reply limited(Routes.Handler route, Call call) {
+    try {
+      if (!free.tryAcquire(ANSWER_SECONDS, TimeUnit.SECONDS)) {
+        throw new Failure(429, "too many try to log in: try again in a moment");
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new Failure(503, "this page stops");
+    }
+    try {
+      return route.answer(call);
+    } catch (StatusRuntimeException refused) {
+      throw new Failure(503, "the login cannot be checked: " + refused.getStatus().getDescription());
+    } finally {
+      free.release();
+    }
+  }
+
+  /** The secrets of one login. They hold for its cookie, its provider and its redirect address only. */
+  private record Attempt(String state, String nonce, String verifier) {}
+
+  private Attempt attempt(String cookie, OidcProvider provider, String redirect) {
+    String all = String.join("\n", cookie, provider.getIssuer(), provider.getClientId(), redirect);
+    return new Attempt(signatures.sign("state\n" + all), signatures.sign("nonce\n" + all), signatures.sign("verifier\n" + all));
+  }
+
+  private Policy policy() {
+    return visits.policy().filter(policy -> policy.message().hasOidc())
+        .orElseThrow(() -> new Failure(409, "this swarm has no login provider: its access policy needs the key oidc"));
+  }
+
+  /** The browser knows the page's address, also behind a tunnel or a proxy. The provider accepts only those that it was given. */
+  private static String redirect(Call call) {
+    try {
+      return ProviderClient.address(call.body().path("redirect").asText()).toString();
+    } catch (IOException unusable) {
+      throw Failure.invalid("redirect: " + unusable.getMessage());
+    }
+  }
+
+  private LoginGrpc.LoginBlockingStub leader() {
+    return LoginGrpc.newBlockingStub(own.channel().get()).withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private LoginProvider endpoints(OidcProvider settings) {
+    LoginProvider provider = leader().getLoginProvider(GetLoginProviderRequest.getDefaultInstance());
+    if (!provider.getIssuer().equals(settings.getIssuer())) {
+      throw new Failure(503, "the login provider has just changed: try again");
+    }
+    return provider;
+  }
+
+  private Reply begin(Call call) {
+    OidcProvider settings = policy().message().getOidc();
+    String redirect = redirect(call);
+    LoginProvider provider = endpoints(settings);
+    String endpoint = provider.getAuthorizationEndpoint();
+    try {
+      ProviderClient.address(endpoint); // the browser goes there
+    } catch (IOException unusable) {
+      throw new Failure(502, "the provider has no usable authorization_endpoint: " + unusable.getMessage());
+    }
+    String cookie = Instant.now().plus(LONGEST).getEpochSecond() + "." + UserSessions.randomText();
+    Attempt attempt = attempt(cookie, settings, redirect);
+    String query = new TreeMap<>(Map.of("response_type", "code", "client_id", provider.getClientId(), "redirect_uri", redirect,
+        "scope", String.join(" ", provider.getScopesList()), "state", attempt.state, "nonce", attempt.nonce,
+        "code_challenge", challenge(attempt.verifier), "code_challenge_method", "S256")).entrySet().stream()
+        .map(field -> field.getKey() + "=" + URLEncoder.encode(field.getValue(), StandardCharsets.UTF_8))
+        .collect(Collectors.joining("&"));
+    return new Reply.File("application/json", cookie(signatures.cookie(), cookie, LONGEST),
+        bytes(JsonNodeFactory.instance.objectNode().put("url", endpoint + (endpoint.contains("?") ? "&" : "?") + query) + "\n"));
+  }
+
+  private static String challenge(String verifier) {
+    try {
+      return Base64.getUrlEncoder().withoutPadding().encodeToString(MessageDigest.getInstance("SHA-256").digest(bytes(verifier)));
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new IllegalStateException("every Java runtime has SHA-256", impossible);
+    }
+  }
+
+  private Reply finish(Call call) {
+    Policy policy = policy();
+    OidcProvider settings = policy.message().getOidc();
+    String redirect = redirect(call);
+    User stranger = User.newBuilder().setAddress(call.client()).build();
+    String cookie = UserSessions.value(call.header("Cookie"), signatures.cookie());
+    Attempt attempt = attempt(cookie, settings, redirect);
+    // Only a cookie of begin() has a fitting state, so its time can be parsed after that.
+    if (!MessageDigest.isEqual(bytes(attempt.state), bytes(call.body().path("state").asText()))
+        || Instant.now().getEpochSecond() >= Long.parseLong(cookie.substring(0, cookie.indexOf('.')))) {
+      throw refuse(stranger, 401, "this browser has not begun that login, or more than 10 minutes ago: log in again");
+    }
+    if (call.body().hasNonNull("error")) {
+      throw refuse(stranger, 401, "the provider refuses the login: " + error(call.body()));
+    }
+    User user;
+    try {
+      String token = redeem(endpoints(settings), call.body().path("code").asText(), redirect, attempt, stranger);
+      user = leader().checkIdToken(CheckIdTokenRequest.newBuilder().setIdToken(token).setNonce(attempt.nonce).build()).getUser()
+          .toBuilder().setAddress(call.client()).build();
+    } catch (StatusRuntimeException refused) {
+      throw refused.getStatus().getCode() != Status.Code.UNAUTHENTICATED ? refused
+          : refuse(stranger, 401, String.valueOf(refused.getStatus().getDescription()));
+    }
+    Visit visit = new Visit(user, Optional.of(policy));
+    if (!visit.rights().isKnown()) {
+      throw refuse(user, 403, visit.refusal());
+    }
+    UserSessions sessions = visits.sessions();
+    sessions.end(sessions.ticket(call.header("Cookie")));
+    visits.audit().loggedIn(user, "web page");
+    return new Reply.Text(200, "", cookie(sessions.cookie(), sessions.begin(user, settings, Instant.now()), Sessions.LONGEST));
+  }
+
+  /** Exchanges the code for an ID token. */
+  private String redeem(LoginProvider provider, String code, String redirect, Attempt attempt, User stranger) {
+    try (ProviderClient client = new ProviderClient(provider.getCaCertificates())) {
+      JsonNode answer = JSON.readTree(client.post(provider.getTokenEndpoint(), Map.of("grant_type", "authorization_code",
+          "code", code, "redirect_uri", redirect, "client_id", provider.getClientId(), "code_verifier", attempt.verifier)).body());
+      if (answer.hasNonNull("error")) {
+        throw refuse(stranger, 401, "the provider refuses the login: " + error(answer));
+      }
+      if (!answer.path("id_token").isTextual()) {
+        throw new Failure(502, "the provider's answer has no id_token");
+      }
+      return answer.path("id_token").asText();
+    } catch (JsonProcessingException malformed) {
+      throw new Failure(502, "the provider's token_endpoint does not answer with JSON");
+    } catch (IOException unreached) {
+      throw new Failure(502, "the provider cannot be asked: " + unreached.getMessage());
+    }
+  }
+
+  private static String error(JsonNode answer) {
+    String more = answer.path("error_description").asText("");
+    return ProviderClient.shown(answer.path("error").asText() + (more.isEmpty() ? "" : " (" + more + ")"));
+  }
+
+  private Failure refuse(User user, int status, String why) {
+    visits.audit().refused(user, "POST " + FINISH, why);
+    return new Failure(status, why);
+  }
+
+  private Reply logOut(Call call) {
+    UserSessions sessions = visits.sessions();
+    sessions.end(sessions.ticket(call.header("Cookie")));
+    return new Reply.Text(200, "", cookie(sessions.cookie(), "", Duration.ZERO));
+  }
+
+  private Map<String, String> cookie(String name, String value, Duration life) {
+    return Sessions.setCookie(name, value, life, isSecure);
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+}
