@@ -56,7 +56,7 @@ public final class LogReading {
    */
   private boolean isCut(Status end) {
     return request.getOptions().getFollow() && !end.isOk() && end.getCode() != Status.Code.INVALID_ARGUMENT
-        && end.getCode() != Status.Code.PERMISSION_DENIED;
+        && end.getCode() != Status.Code.PERMISSION_DENIED && end.getCode() != Status.Code.NOT_FOUND;
   }
 
   /** Returns the status with which the managers ended the stream. */
