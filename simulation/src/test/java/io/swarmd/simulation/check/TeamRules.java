@@ -53,7 +53,8 @@ final class TeamRules {
 
   private void check(Task placed, List<Task> tasks, long quota, ToLongFunction<Resources> amount, String what) {
     long used = tasks.stream().collect(Collectors.toMap(Slot::of,
-        task -> amount.applyAsLong(task.getSpec().getResources().getLimits()), Math::max)).values().stream().reduce(0L, Long::sum);
+        task -> amount.applyAsLong(task.getSpec().getResources().getLimits()), Math::max))
+        .values().stream().reduce(0L, Long::sum);
     if (quota > 0 && used > quota) {
       violations.add("quota of " + what + " passed, " + used + " of " + quota + ", by " + TaskRules.describe(placed));
     }
