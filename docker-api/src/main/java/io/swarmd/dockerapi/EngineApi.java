@@ -22,6 +22,8 @@ import io.swarmd.dockerapi.local.Passage;
 import io.swarmd.dockerapi.local.TaskProxy;
 import io.swarmd.dockerapi.local.WithoutEngine;
 import io.swarmd.dockerapi.log.LogRoutes;
+import io.swarmd.dockerapi.login.CallGateway;
+import io.swarmd.dockerapi.login.Logins;
 import io.swarmd.dockerapi.network.Networks;
 import io.swarmd.dockerapi.node.Nodes;
 import io.swarmd.dockerapi.service.Services;
@@ -68,15 +70,17 @@ public final class EngineApi implements AutoCloseable {
     KnownPolicy policy = KnownPolicy.start(node, Path.of(program.stateDirectory()));
     try {
       Map<String, String> headers = SystemRoutes.headers(program);
-      AccessCheck check = new AccessCheck(policy, new OwnAudit(node),
+      OwnAudit audit = new OwnAudit(node);
+      Logins logins = new Logins(own, audit);
+      AccessCheck check = new AccessCheck(policy, audit, logins, new CallGateway(own)::handle,
           List.of(new TaskProxy(engine, managers)::handle, new Passage(engine, node)::handle),
           new TaskProxy(LocalEngine.hidden(), managers)::handle,
           new FrontHandler(forOthers(program, node, managers, events, engine, policy), headers, Limits.USUAL));
       List<Listener> withTokens = listeners.stream()
-          .map(listener -> listener instanceof Listener.Tls tls ? new Listener.TlsOrToken(tls, policy::hasTokens) : listener)
+          .map(listener -> listener instanceof Listener.Tls tls ? new Listener.TlsOrToken(tls, policy::isTlsOpen) : listener)
           .toList();
       return new EngineApi(HttpEndpoint.start(withTokens, forAdmins(program, node, managers, events, engine), headers,
-          new CrossOriginGuard(), check), events, policy);
+          new CrossOriginGuard(), logins, check), events, policy);
     } catch (IOException | RuntimeException failure) {
       events.close();
       policy.close();

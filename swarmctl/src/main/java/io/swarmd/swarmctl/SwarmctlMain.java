@@ -12,11 +12,13 @@ import io.swarmd.swarmctl.command.Help;
 import io.swarmd.swarmctl.command.Program;
 import io.swarmd.swarmctl.command.Section;
 import io.swarmd.swarmctl.completion.CompletionCommands;
+import io.swarmd.swarmctl.connection.Destination;
 import io.swarmd.swarmctl.connection.SocketConnection;
 import io.swarmd.swarmctl.dependency.DependencyCommands;
 import io.swarmd.swarmctl.extension.ExtensionCommands;
 import io.swarmd.swarmctl.health.HealthCommand;
 import io.swarmd.swarmctl.image.ImageCommands;
+import io.swarmd.swarmctl.login.LoginCommands;
 import io.swarmd.swarmctl.manual.ManualCommand;
 import io.swarmd.swarmctl.network.NetworkCommands;
 import io.swarmd.swarmctl.node.NodeCommands;
@@ -67,8 +69,8 @@ public final class SwarmctlMain {
     LogManager.getLogManager().reset(); // users see errors as one line, not the logs of libraries
     PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.UTF_8);
     PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
-    CommandContext session = new CommandContext(
-        System.in, out, err, System::getenv, SocketConnection::connect, Instant::now, System::nanoTime, Thread::sleep);
+    CommandContext session = new CommandContext(System.in, out, err, System::getenv, new Destination(System::getenv)::connect,
+        Instant::now, System::nanoTime, Thread::sleep);
     return program(session).run(arguments);
   }
 
@@ -88,7 +90,8 @@ public final class SwarmctlMain {
             ClusterCommands.group(), NodeCommands.group(), HealthCommand.command(),
             WatchCommand.command()),
         Section.of("Objects of programs around it", ExtensionCommands.group(), DependencyCommands.resources()),
-        Section.of("This program", CompletionCommands.group(), Help.command(whole), VERSION)),
+        Section.of("This program", LoginCommands.login(), LoginCommands.logout(), CompletionCommands.group(),
+            Help.command(whole), VERSION)),
         List.of(CompletionCommands.suggest(whole), ManualCommand.of(whole)));
   }
 

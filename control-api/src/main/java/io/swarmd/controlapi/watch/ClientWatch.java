@@ -255,7 +255,7 @@ final class ClientWatch implements Subscription.Watcher {
         case Node node -> wrapped.setNode(node).build();
         case Service service -> wrapped.setService(service).build();
         case Network network -> wrapped.setNetwork(network).build();
-        case Cluster cluster -> wrapped.setCluster(cluster).build();
+        case Cluster cluster -> wrapped.setCluster(cluster.toBuilder().clearUserCa()).build();
         case Secret secret -> wrapped.setSecret(secret).build();
         case Config config -> wrapped.setConfig(config).build();
         case Resource resource -> wrapped.setResource(resource).build();

@@ -8,6 +8,7 @@ import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.FrontHandler;
 import io.swarmd.dockerapi.http.RequestUser;
 import io.swarmd.dockerapi.http.Target;
+import io.swarmd.dockerapi.login.Logins;
 import io.swarmd.model.access.Rights;
 import io.swarmd.proto.AuditReporter;
 import java.io.IOException;
@@ -45,6 +46,7 @@ public final class AccessCheck extends Handler.Abstract {
   private final KnownPolicy policies;
   private final AuditReporter audit;
   private final Callers callers;
+  private final Step gateway;
   private final List<Step> forAdmins;
   private final Step ownTasks;
   private final FrontHandler forOthers;
@@ -54,14 +56,17 @@ public final class AccessCheck extends Handler.Abstract {
   /**
    * Creates the check.
    *
+   * @param gateway answers the gRPC calls of all users
    * @param forAdmins run before the server's routes
    * @param ownTasks answers members about the containers of tasks; it throws the refusals that no manager has seen
    * @param forOthers has the routes for all who are no admins
    */
-  public AccessCheck(KnownPolicy policies, AuditReporter audit, List<Step> forAdmins, Step ownTasks, FrontHandler forOthers) {
+  public AccessCheck(KnownPolicy policies, AuditReporter audit, Logins logins, Step gateway, List<Step> forAdmins, Step ownTasks,
+      FrontHandler forOthers) {
+    this.gateway = gateway;
     this.audit = audit;
     this.policies = policies;
-    this.callers = new Callers(policies);
+    this.callers = new Callers(policies, logins);
     this.forAdmins = forAdmins;
     this.ownTasks = ownTasks;
     this.forOthers = forOthers;
@@ -89,8 +94,8 @@ public final class AccessCheck extends Handler.Abstract {
     if (!caller.user().getOwnsMachine() && !path.equals("/swarm/join")) {
       remember(caller, request, response);
     }
-    return RequestUser.during(request, () -> caller.rights().admin() ? ofAdmin(request, response, callback)
-        : ofOther(caller.rights(), path, request, response, callback));
+    return RequestUser.during(request, () -> gateway.handle(request, response, callback) || (caller.rights().admin()
+        ? ofAdmin(request, response, callback) : ofOther(caller.rights(), path, request, response, callback)));
   }
 
   private void audit(Request request, String path, Failure refusal) {

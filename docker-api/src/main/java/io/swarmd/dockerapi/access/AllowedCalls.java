@@ -58,6 +58,8 @@ final class AllowedCalls {
       new Rule(Role.MEMBER, "POST", "/containers/ID/(exec|attach|resize|wait)"),
       new Rule(Role.MEMBER, "GET", "/exec/ID/json"),
       new Rule(Role.MEMBER, "POST", "/exec/ID/(start|resize)"),
+      // Managers check the method, see CallGateway.
+      new Rule(Role.ANY, "POST", "/swarmd/calls/[\\w.]+/\\w+"),
       new Rule(Role.OPERATOR, "POST", "/nodes/ID/update"),
       new Rule(Role.OPERATOR, "DELETE", "/nodes/ID"));
 

@@ -7,6 +7,7 @@ import io.swarmd.dockerapi.http.HttpEndpoint;
 import io.swarmd.dockerapi.http.HttpEndpoint.Listener;
 import io.swarmd.dockerapi.http.MachineUsers;
 import io.swarmd.dockerapi.http.RequestUser;
+import io.swarmd.dockerapi.login.Logins;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
 import io.swarmd.proto.CallingUser;
@@ -33,9 +34,11 @@ final class Callers {
   }
 
   private final KnownPolicy policies;
+  private final Logins logins;
   private final MachineUsers machine = new MachineUsers();
 
-  Callers(KnownPolicy policies) {
+  Callers(KnownPolicy policies, Logins logins) {
+    this.logins = logins;
     this.policies = policies;
   }
 
@@ -62,9 +65,14 @@ final class Callers {
         throw new Failure(401, "the access policy has no such token");
       }
     }
+    Optional<User> loggedIn = logins.userOf(request);
+    if (loggedIn.isPresent()) {
+      return new Caller(loggedIn.get(), policy);
+    }
     // The connection may be older than the end of the policy that let it in.
     if (peer.isEmpty() && listener instanceof Listener.TlsOrToken) {
-      throw new Failure(401, "this address needs a client certificate, or a token of the access policy");
+      throw new Failure(401, "this address needs a client certificate, or a token of the access policy"
+          + (policy.filter(rules -> rules.message().hasOidc()).isPresent() ? ": run 'swarmctl login'" : ""));
     }
     if (policy.isEmpty()) {
       return new Caller(peer.orElse(CallingUser.UNKNOWN), policy);

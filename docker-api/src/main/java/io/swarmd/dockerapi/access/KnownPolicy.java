@@ -77,9 +77,9 @@ public final class KnownPolicy implements AutoCloseable {
     return last.orElse(UNREAD).rightsOf(user);
   }
 
-  /** Whether clients may come with a token instead of a certificate. */
-  public boolean hasTokens() {
-    return last.filter(policy -> policy.message().getTokensCount() > 0).isPresent();
+  /** Whether clients may come without a certificate: with a token, or to log in. */
+  public boolean isTlsOpen() {
+    return last.filter(policy -> policy.message().getTokensCount() > 0 || policy.message().hasOidc()).isPresent();
   }
 
   /** Returns the leader's policy, so that a change counts for the very next request; without a leader the last known one. */

@@ -2,6 +2,7 @@ package io.swarmd.dockerapi.http;
 
 import io.grpc.Context;
 import io.swarmd.api.v1.User;
+import io.swarmd.model.access.LoginCertificate;
 import io.swarmd.proto.CallingUser;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -55,12 +56,14 @@ public final class RequestUser {
 
   /**
    * Who is at the other end of the connection: the subject of the verified client certificate, or the user of this machine with
-   * the primary group alone ({@link MachineUsers#withAllGroups}). Empty for a TCP client without a certificate.
+   * the primary group alone ({@link MachineUsers#withAllGroups}). Empty for a TCP client without a certificate, and for one
+   * with that of a login, which only the leader can check.
    */
   public static Optional<User> ofConnection(Request request) {
     List<X509Certificate> chain = certificates(request);
     if (!chain.isEmpty()) {
-      return Optional.of(ofCertificate(chain).toBuilder().setAddress(address(request)).build());
+      return LoginCertificate.isClaimed(chain.getFirst()) ? Optional.empty()
+          : Optional.of(ofCertificate(chain).toBuilder().setAddress(address(request)).build());
     }
     try {
       return endPoint(request).getTransport() instanceof SocketChannel socket

@@ -42,7 +42,10 @@ final class CertificateProfile {
   private CertificateProfile() {}
 
   static X509Certificate root(KeyPair pair, Instant notBefore, Instant notAfter) {
-    X500Name name = NodeSubject.rootName();
+    return root(NodeSubject.rootName(), pair, notBefore, notAfter);
+  }
+
+  static X509Certificate root(X500Name name, KeyPair pair, Instant notBefore, Instant notAfter) {
     SubjectPublicKeyInfo publicKey = SubjectPublicKeyInfo.getInstance(pair.getPublic().getEncoded());
     X509v3CertificateBuilder certificate = builder(name, notBefore, notAfter, name, publicKey);
     try {
@@ -67,6 +70,21 @@ final class CertificateProfile {
       certificate.addExtension(Extension.subjectKeyIdentifier, false, keyId(publicKey));
       certificate.addExtension(Extension.authorityKeyIdentifier, false, authorityKeyId(signer));
       certificate.addExtension(Extension.subjectAlternativeName, false, serverNames(subject));
+      return sign(certificate, signerKey);
+    } catch (IOException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  /** For clients only, and without server names. */
+  static X509Certificate user(SubjectPublicKeyInfo publicKey, X500Name subject, Instant notBefore, Instant notAfter,
+      X509Certificate signer, PrivateKey signerKey) {
+    X509v3CertificateBuilder certificate = builder(name(signer), notBefore, notAfter, subject, publicKey);
+    try {
+      certificate.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
+      certificate.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth));
+      certificate.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
+      certificate.addExtension(Extension.authorityKeyIdentifier, false, authorityKeyId(signer));
       return sign(certificate, signerKey);
     } catch (IOException impossible) {
       throw new IllegalStateException(impossible);

@@ -83,7 +83,8 @@ public final class Policy {
   }
 
   public Rights rightsOf(User user) {
-    return switch (user.getWay()) {
+    // A login ends with its provider.
+    return switch (user.getWay() == User.Way.OIDC && !message.hasOidc() ? User.Way.UNKNOWN : user.getWay()) {
       case UNKNOWN, UNRECOGNIZED -> new Rights(Optional.of(this), false, false, false, List.of());
       case VIEWER_LISTENER -> Rights.VIEWER;
       case TEAM_TASK -> new Rights(Optional.of(this), false, false, false,

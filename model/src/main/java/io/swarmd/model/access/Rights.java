@@ -20,7 +20,7 @@ public record Rights(Optional<Policy> policy, boolean admin, boolean operator, b
   static final Rights VIEWER = new Rights(Optional.empty(), false, false, true, List.of());
 
   /**
-   * Without a policy everybody may do everything, except at a listener for viewers and in a team's task.
+   * Without a policy everybody may do everything, except at a listener for viewers, in a team's task, and by a login from before.
    *
    * @param user empty for a node's own call
    */
@@ -33,8 +33,8 @@ public record Rights(Optional<Policy> policy, boolean admin, boolean operator, b
     }
     return switch (user.get().getWay()) {
       case VIEWER_LISTENER -> VIEWER;
-      case TEAM_TASK, UNRECOGNIZED -> new Rights(policy, false, false, false, List.of());
-      case UNKNOWN, CERTIFICATE, SOCKET, OIDC, TOKEN -> EVERYTHING;
+      case TEAM_TASK, OIDC, UNRECOGNIZED -> new Rights(policy, false, false, false, List.of());
+      case UNKNOWN, CERTIFICATE, SOCKET, TOKEN -> EVERYTHING;
     };
   }
 

@@ -125,7 +125,7 @@ public final class VisibleFields {
       """);
 
   /** Messages that are removed as a whole, since hiding their text would leave meaningless shells. */
-  private static final Set<String> SECRET_MESSAGES = Set.of("ContainerSpec.PullOptions", "EncryptionKey");
+  private static final Set<String> SECRET_MESSAGES = Set.of("ContainerSpec.PullOptions", "EncryptionKey", "UserCA");
 
   /** Public fields that viewers do not get, as people write passwords into commands. */
   private static final Map<String, Set<String>> NOT_FOR_VIEWERS = parse("""

@@ -24,7 +24,8 @@ class VisibleFieldsTest {
   /** Text and bytes that users of the cluster never see. */
   private static final Set<String> HIDDEN = Set.of(
       "CAConfig.signing_ca_cert", "CAConfig.signing_ca_key", "ContainerSpec.PullOptions.registry_auth",
-      "EncryptionKey.key", "EncryptionKey.subsystem", "RootCA.ca_key", "RootRotation.ca_key", "SecretSpec.data");
+      "EncryptionKey.key", "EncryptionKey.subsystem", "RootCA.ca_key", "RootRotation.ca_key",
+      "UserCA.certificate", "UserCA.key", "UserCA.provider_digest", "SecretSpec.data");
 
   /** If this fails for a new field, add the field to a list of {@link VisibleFields}, or to the hidden ones above. */
   @Test

@@ -3,19 +3,25 @@ package io.swarmd.swarmctl.command;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.model.text.PastedText;
 import io.swarmd.model.text.VisibleText;
+import io.swarmd.swarmctl.connection.Destination;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Parses and runs a command line, and prints errors in one line (control sheet, 17). */
 public final class Program {
 
   public static final String SOCKET = "--socket";
+  public static final Flag CONTEXT = Flag.text("--context", "docker context to connect to instead, as its user");
+  /** {@code service create} has a flag of that name too, so the value of this one is kept under its shorthand. */
+  static final Flag HOST = Flag.text("--host", "Docker API to connect to instead, as a user: tcp://HOST:PORT or unix:///PATH")
+      .shorthand("-H");
   /** The exit code for errors that scripts for SwarmKit's program expect. */
   private static final int FAILED = 255;
-  private static final String USUAL_SOCKET = "/var/run/swarmd.sock";
   private static final String SOCKET_VARIABLE = "SWARM_SOCKET";
   private static final String NO_RESOLVE = "--no-resolve";
 
@@ -31,11 +37,12 @@ public final class Program {
   public static List<Flag> flags(Function<String, String> environment) {
     return List.of(
         new Flag(SOCKET, "-s", Flag.Kind.TEXT, defaultSocket(environment), "socket to connect to the swarm manager"),
+        HOST, CONTEXT,
         Flag.toggle(NO_RESOLVE, "-n", "do not try to map ids to names when displaying them"));
   }
 
   private static String defaultSocket(Function<String, String> environment) {
-    return Optional.ofNullable(environment.apply(SOCKET_VARIABLE)).filter(path -> !path.isEmpty()).orElse(USUAL_SOCKET);
+    return Optional.ofNullable(environment.apply(SOCKET_VARIABLE)).filter(path -> !path.isEmpty()).orElse(Destination.USUAL_SOCKET);
   }
 
   /** Runs a command line and returns the exit code. */
@@ -72,10 +79,19 @@ public final class Program {
     }
     Command command = place.command().get();
     command.rule().check(request.arguments());
-    String socket = PastedText.trimmed(
-        request.flags().getOrDefault(SOCKET, List.of(defaultSocket(session.environment()))).getLast());
+    String socket = destination(request.flags());
     command.body().run(new Invocation(session, socket, !request.flags().containsKey(NO_RESOLVE), request.flags(),
         request.arguments()));
+  }
+
+  private String destination(Map<String, List<String>> flags) {
+    List<String> given = Stream.of(SOCKET, HOST.shorthand(), CONTEXT.name()).filter(flags::containsKey).toList();
+    if (given.size() > 1) {
+      throw new UsageException("give only one of --socket, --host and --context");
+    }
+    String value = PastedText.trimmed(
+        given.isEmpty() ? defaultSocket(session.environment()) : flags.get(given.getFirst()).getLast());
+    return (given.contains(HOST.shorthand()) ? Destination.HOST : given.contains(CONTEXT.name()) ? Destination.CONTEXT : "") + value;
   }
 
   private static String meant(CommandPath place, String typed) {

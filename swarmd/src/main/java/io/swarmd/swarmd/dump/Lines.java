@@ -9,6 +9,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import com.google.protobuf.TypeRegistry;
 import com.google.protobuf.util.JsonFormat;
+import io.swarmd.api.Cluster;
 import io.swarmd.api.Resource;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.AccessToken;
@@ -34,7 +35,11 @@ import java.util.stream.Collectors;
 record Lines(UnaryOperator<Message> shown) {
 
   static Lines of(boolean redacted) {
-    return new Lines(redacted ? Redaction::of : Lines::withoutDigests);
+    return new Lines(object -> redacted ? Redaction.of(withoutUserCa(object)) : withoutDigests(withoutUserCa(object)));
+  }
+
+  private static Message withoutUserCa(Message object) {
+    return object instanceof Cluster cluster ? cluster.toBuilder().clearUserCa().build() : object;
   }
 
   /** Nobody who looks for a fault needs the digests of the access policy's tokens. */

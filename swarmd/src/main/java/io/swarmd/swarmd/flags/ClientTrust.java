@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -39,6 +40,13 @@ public final class ClientTrust {
     List<X509Certificate> roots = certificates("--tlscacert", authority);
     warnOfKey("--tlscacert", authority);
     return of(certificate, key, roots);
+  }
+
+  /** For the Docker API alone, which asks the leader about each certificate that {@link LoginTrust} lets through. */
+  static SSLContext withLogins(Path authority, Path certificate, Path key) {
+    List<X509Certificate> roots = certificates("--tlscacert", authority);
+    warnOfKey("--tlscacert", authority);
+    return of(certificate, key, roots, LoginTrust::new);
   }
 
   /**
@@ -80,6 +88,10 @@ public final class ClientTrust {
   }
 
   private static SSLContext of(Path certificate, Path key, List<X509Certificate> roots) {
+    return of(certificate, key, roots, UnaryOperator.identity());
+  }
+
+  private static SSLContext of(Path certificate, Path key, List<X509Certificate> roots, UnaryOperator<X509TrustManager> wider) {
     List<X509Certificate> own = certificates("--tlscert", certificate);
     PrivateKey secret = privateKey(key);
     SecretFile.warn("--tlskey", key);
@@ -88,7 +100,8 @@ public final class ClientTrust {
     }
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(identity(own, secret), roots.isEmpty() ? new TrustManager[0] : trust(roots), null);
+      context.init(identity(own, secret),
+          roots.isEmpty() ? new TrustManager[0] : new TrustManager[] {wider.apply((X509TrustManager) trust(roots)[0])}, null);
       return context;
     } catch (GeneralSecurityException | IOException unusable) {
       throw new InvalidOption("--tlscert, --tlskey, --tlscacert: " + unusable.getMessage());

@@ -162,7 +162,7 @@ public final class EngineApiOptions {
       return limited(address).<Listener>map(user -> new Listener.Limited(socket, user)).orElse(socket);
     }
     HostAndPort tcp = hostAndPort(address);
-    return new Listener.Tls(tcp.host(), tcp.port(), ClientTrust.of(authority, certificate, key));
+    return new Listener.Tls(tcp.host(), tcp.port(), ClientTrust.withLogins(authority, certificate, key));
   }
 
   private static HostAndPort hostAndPort(String address) {

@@ -1,0 +1,263 @@
+package io.swarmd.dockerapi.login;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusException;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.ClientCalls;
+import io.swarmd.api.v1.User;
+import io.swarmd.dockerapi.cluster.Managers;
+import io.swarmd.dockerapi.http.Answer;
+import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.dockerapi.http.RequestUser;
+import io.swarmd.dockerapi.http.Target;
+import io.swarmd.proto.CallFrame;
+import io.swarmd.proto.CallFrame.Kind;
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.io.AbstractConnection;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.HttpStream;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Blocker;
+import org.eclipse.jetty.util.BufferUtil;
+import org.eclipse.jetty.util.Callback;
+
+/**
+ * Passes gRPC calls to the control socket in the name of the request's user (teams sheet, 5.4). Each call is a request of its own,
+ * so it is authenticated like any other. Only its messages are passed on. The managers check the rights.
+ */
+public final class CallGateway {
+
+  private static final Pattern METHOD = Pattern.compile(CallFrame.PATH + "([\\w.]{1,100}/\\w{1,100})");
+  private static final int MOST_BYTES = 4 << 20;
+  /** Nobody notices when the client of a unary call disconnects. Some calls copy images. */
+  private static final long UNARY_MINUTES = 10;
+
+  private static final MethodDescriptor.Marshaller<byte[]> BYTES = new MethodDescriptor.Marshaller<>() {
+    @Override
+    public InputStream stream(byte[] message) {
+      return new ByteArrayInputStream(message);
+    }
+
+    @Override
+    public byte[] parse(InputStream message) {
+      try {
+        return message.readAllBytes();
+      } catch (IOException broken) {
+        throw new UncheckedIOException(broken);
+      }
+    }
+  };
+
+  private final Managers own;
+
+  /** @param own name no user */
+  public CallGateway(Managers own) {
+    this.own = own;
+  }
+
+  /** Returns false for other requests. The request's user must be set. */
+  public boolean handle(Request request, Response response, Callback callback) throws IOException {
+    Target target = Target.of(request);
+    Matcher name = METHOD.matcher(target.path());
+    if (!request.getMethod().equals("POST") || !name.matches()) {
+      return false;
+    }
+    Channel manager;
+    try {
+      manager = channelOf(RequestUser.of(request));
+    } catch (Failure refused) {
+      new Answer(response, target.version()).fail(refused);
+      callback.succeeded();
+      return true;
+    }
+    var method = MethodDescriptor.newBuilder(BYTES, BYTES).setFullMethodName(name.group(1));
+    if (request.getHeaders().contains(HttpHeader.UPGRADE, CallFrame.PROTOCOL)) {
+      response.setStatus(HttpStatus.SWITCHING_PROTOCOLS_101);
+      response.getHeaders().put(HttpHeader.CONNECTION, "Upgrade").put(HttpHeader.UPGRADE, CallFrame.PROTOCOL);
+      request.setAttribute(HttpStream.UPGRADE_CONNECTION_ATTRIBUTE, new Streams(
+          request.getConnectionMetaData().getConnection().getEndPoint(), request.getComponents().getExecutor(), manager,
+          method.setType(MethodDescriptor.MethodType.BIDI_STREAMING).build()));
+      callback.succeeded();
+    } else {
+      ByteBuffer answer = unary(request, manager, method.setType(MethodDescriptor.MethodType.UNARY).build());
+      response.getHeaders().put(HttpHeader.CONTENT_TYPE, CallFrame.MEDIA_TYPE).put(HttpHeader.CONTENT_LENGTH, answer.remaining());
+      response.write(true, answer, callback);
+    }
+    return true;
+  }
+
+  private Channel channelOf(User user) {
+    if (user.getWay() == User.Way.VIEWER_LISTENER || user.getWay() == User.Way.TEAM_TASK) {
+      throw new Failure(403, "this socket is for programs: swarmctl cannot use it");
+    }
+    return own.as(user).channel().get();
+  }
+
+  /** The answer is one frame: the message, or the status of a failure. */
+  private static ByteBuffer unary(Request request, Channel manager, MethodDescriptor<byte[], byte[]> method) throws IOException {
+    try {
+      InputStream body = Content.Source.asInputStream(request);
+      byte[] message = CallFrame.read(body, MOST_BYTES).content();
+      if (body.read() >= 0) {
+        throw Status.INTERNAL.withDescription("a unary call has one frame").asRuntimeException();
+      }
+      return ByteBuffer.wrap(new CallFrame(Kind.MESSAGE, ClientCalls.blockingUnaryCall(manager, method,
+          CallOptions.DEFAULT.withDeadlineAfter(UNARY_MINUTES, TimeUnit.MINUTES), message)).encode());
+    } catch (StatusRuntimeException refused) {
+      return ByteBuffer.wrap(CallFrame.of(refused.getStatus()).encode());
+    } catch (EOFException cut) {
+      return ByteBuffer.wrap(CallFrame.of(Status.INTERNAL.withDescription("the request is incomplete")).encode());
+    }
+  }
+
+  /** The upgraded connection of one call. Each direction has a thread, which waits while its receiver is slow. */
+  private static final class Streams extends AbstractConnection implements Connection.UpgradeTo {
+
+    private static final int PART_BYTES = 32 << 10;
+
+    private final Channel manager;
+    private final MethodDescriptor<byte[], byte[]> method;
+    private ByteBuffer received = BufferUtil.allocate(PART_BYTES);
+    private volatile BlockingClientCall<byte[], byte[]> call;
+
+    Streams(EndPoint client, Executor executor, Channel manager, MethodDescriptor<byte[], byte[]> method) {
+      super(client, executor);
+      this.manager = manager;
+      this.method = method;
+    }
+
+    @Override
+    public void onUpgradeTo(ByteBuffer early) {
+      received = BufferUtil.allocate(Math.max(PART_BYTES, early.remaining()));
+      BufferUtil.append(received, early);
+    }
+
+    @Override
+    public void onOpen() {
+      super.onOpen();
+      call = ClientCalls.blockingBidiStreamingCall(manager, method, CallOptions.DEFAULT);
+      Thread.ofVirtual().name("call-to-manager").start(this::toManager);
+      Thread.ofVirtual().name("call-from-manager").start(this::fromManager);
+    }
+
+    /** Reads on after the last message, to notice when the client disconnects. */
+    private void toManager() {
+      try (InputStream client = new FromClient()) {
+        CallFrame frame = CallFrame.read(client, MOST_BYTES);
+        for (; frame.kind() == Kind.MESSAGE; frame = CallFrame.read(client, MOST_BYTES)) {
+          call.write(frame.content());
+        }
+        call.halfClose();
+        client.read();
+        close();
+      } catch (StatusException ended) {
+        // The other thread sends the status.
+      } catch (StatusRuntimeException malformed) {
+        call.cancel(malformed.getStatus().getDescription(), null);
+      } catch (IOException | InterruptedException | IllegalStateException gone) {
+        close();
+      }
+    }
+
+    private void fromManager() {
+      try {
+        send(CallFrame.of(sendMessages()));
+      } catch (IOException | InterruptedException gone) {
+        // The connection is closed below.
+      } finally {
+        close();
+      }
+    }
+
+    private Status sendMessages() throws IOException, InterruptedException {
+      try {
+        for (byte[] message = call.read(); message != null; message = call.read()) {
+          send(new CallFrame(Kind.MESSAGE, message));
+        }
+        return Status.OK;
+      } catch (StatusException failed) {
+        return failed.getStatus();
+      }
+    }
+
+    private void send(CallFrame frame) throws IOException {
+      try (Blocker.Callback written = Blocker.callback()) {
+        getEndPoint().write(written, ByteBuffer.wrap(frame.encode()));
+        written.block();
+      }
+    }
+
+    /** A watch may be silent for days. */
+    @Override
+    public boolean onIdleExpired(TimeoutException timeout) {
+      return false;
+    }
+
+    @Override
+    public void onFillable() {
+      throw new IllegalStateException("the connection is read by its own thread");
+    }
+
+    @Override
+    public void onClose(Throwable cause) {
+      if (call != null) {
+        call.cancel("the client has disconnected", null);
+      }
+      super.onClose(cause);
+    }
+
+    private final class FromClient extends InputStream {
+
+      @Override
+      public int read() throws IOException {
+        return hasMore() ? Byte.toUnsignedInt(received.get()) : -1;
+      }
+
+      @Override
+      public int read(byte[] into, int offset, int most) throws IOException {
+        if (most > 0 && !hasMore()) {
+          return -1;
+        }
+        int length = Math.min(most, received.remaining());
+        received.get(into, offset, length);
+        return length;
+      }
+
+      private boolean hasMore() throws IOException {
+        while (!received.hasRemaining()) {
+          BufferUtil.clear(received);
+          int length = getEndPoint().fill(received);
+          if (length < 0) {
+            return false;
+          }
+          if (length == 0) {
+            try (Blocker.Callback readable = Blocker.callback()) {
+              getEndPoint().fillInterested(readable);
+              readable.block();
+            }
+          }
+        }
+        return true;
+      }
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package io.swarmd.dockerapi.login;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.v1.CheckUserCertificateRequest;
+import io.swarmd.api.v1.GetLoginProviderRequest;
+import io.swarmd.api.v1.IssueUserCertificateRequest;
+import io.swarmd.api.v1.IssueUserCertificateResponse;
+import io.swarmd.api.v1.LoginGrpc;
+import io.swarmd.api.v1.User;
+import io.swarmd.dockerapi.cluster.Managers;
+import io.swarmd.dockerapi.http.Call;
+import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.dockerapi.http.FrontHandler;
+import io.swarmd.dockerapi.http.Limits;
+import io.swarmd.dockerapi.http.Reply;
+import io.swarmd.dockerapi.http.RequestUser;
+import io.swarmd.dockerapi.http.Routes;
+import io.swarmd.dockerapi.http.Target;
+import io.swarmd.model.access.LoginCertificate;
+import io.swarmd.proto.AuditReporter;
+import io.swarmd.proto.CallingUser;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+
+/** The two routes of {@code swarmctl login}, which are open to everybody, and the users of the certificates that they give. */
+public final class Logins extends Handler.Abstract {
+
+  private static final String PATH = "/swarmd/login";
+  private static final String CALL = "swarmctl login";
+  private static final int MOST_BYTES = 100 << 10;
+  /** The leader may have to ask the provider twice. */
+  private static final long TIMEOUT_SECONDS = 25;
+
+  private final Managers own;
+  private final AuditReporter audit;
+  private final FrontHandler routes;
+
+  /** @param own name no user */
+  public Logins(Managers own, AuditReporter audit) {
+    this.own = own;
+    this.audit = audit;
+    this.routes = new FrontHandler(new Routes().get(PATH, call -> provider()).post(PATH, this::issue), Map.of(), Limits.USUAL);
+  }
+
+  @Override
+  public boolean handle(Request request, Response response, Callback callback) {
+    if (!Target.of(request).path().equals(PATH)) {
+      return false;
+    }
+    if (request.getLength() > MOST_BYTES || request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING)) {
+      return routes.refuse(request, new Failure(413, "a login needs a Content-Length of at most " + MOST_BYTES), response, callback);
+    }
+    return routes.handle(request, response, callback);
+  }
+
+  private LoginGrpc.LoginBlockingStub manager() {
+    return LoginGrpc.newBlockingStub(own.channel().get()).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private Reply provider() {
+    try {
+      return json(manager().getLoginProvider(GetLoginProviderRequest.getDefaultInstance()));
+    } catch (StatusRuntimeException refused) {
+      throw failure(refused);
+    }
+  }
+
+  private Reply issue(Call call) {
+    try {
+      IssueUserCertificateResponse issued = manager().issueUserCertificate(IssueUserCertificateRequest.newBuilder()
+          .setIdToken(call.body().path("idToken").asText()).setCsr(call.body().path("csr").asText()).build());
+      audit.loggedIn(issued.getUser().toBuilder().setAddress(call.client()).build(), CALL);
+      return json(issued);
+    } catch (StatusRuntimeException refused) {
+      Failure failure = failure(refused);
+      if (failure.status() == 401 || failure.status() == 403) {
+        audit.refused(CallingUser.UNKNOWN.toBuilder().setAddress(call.client()).build(), CALL, failure.getMessage());
+      }
+      throw failure;
+    }
+  }
+
+  private static Reply json(Message answer) {
+    try {
+      return new Reply.File("application/json", Map.of("Cache-Control", "no-store"),
+          JsonFormat.printer().print(answer).getBytes(StandardCharsets.UTF_8));
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+  }
+
+  /**
+   * Returns the user of a login's certificate; empty when the client shows another kind, or none. The handshake has only proved
+   * that the client has the key. The leader checks the rest, for each request.
+   *
+   * @throws Failure when the certificate does not count
+   */
+  public Optional<User> userOf(Request request) {
+    Optional<X509Certificate> shown = RequestUser.certificates(request).stream().findFirst().filter(LoginCertificate::isClaimed);
+    try {
+      return shown.isEmpty() ? Optional.empty() : Optional.of(manager().checkUserCertificate(
+          CheckUserCertificateRequest.newBuilder().setCertificate(ByteString.copyFrom(shown.get().getEncoded())).build())
+          .toBuilder().setAddress(RequestUser.address(request)).build());
+    } catch (StatusRuntimeException refused) {
+      throw failure(refused);
+    } catch (CertificateEncodingException malformed) {
+      throw new Failure(401, "the client certificate is malformed");
+    }
+  }
+
+  private static Failure failure(StatusRuntimeException refused) {
+    Status status = refused.getStatus();
+    return switch (status.getCode()) {
+      case INVALID_ARGUMENT -> new Failure(400, status.getDescription());
+      case UNAUTHENTICATED -> new Failure(401, status.getDescription());
+      case FAILED_PRECONDITION -> new Failure(404, status.getDescription());
+      case UNAVAILABLE, ABORTED -> new Failure(503, String.valueOf(status.getDescription()));
+      default -> Failure.of(refused);
+    };
+  }
+}

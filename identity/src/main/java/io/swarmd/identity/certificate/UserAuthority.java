@@ -1,0 +1,105 @@
+package io.swarmd.identity.certificate;
+
+import com.google.protobuf.ByteString;
+import io.swarmd.api.v1.IssueUserCertificateResponse;
+import io.swarmd.api.v1.User;
+import io.swarmd.api.v1.UserCA;
+import io.swarmd.identity.IdentityException;
+import io.swarmd.model.access.LoginCertificate;
+import io.swarmd.model.time.WireTime;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.MessageDigest;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1String;
+import org.bouncycastle.asn1.DERUTF8String;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.X500NameBuilder;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+
+/** The CA of users who have logged in (teams sheet, 5.2). No node trusts it. */
+public final class UserAuthority {
+
+  private static final Duration VALIDITY = Duration.ofHours(12);
+  private static final Duration ROOT_VALIDITY = Duration.ofDays(7300);
+  private static final Duration BACKDATE = Duration.ofHours(1);
+
+  private UserAuthority() {}
+
+  public static UserCA create(Instant now) {
+    KeyPair pair = PrivateKeys.generate();
+    X509Certificate root = CertificateProfile.root(X500Name.getInstance(LoginCertificate.ISSUER.getEncoded()), pair,
+        now.minus(BACKDATE), now.plus(ROOT_VALIDITY));
+    return UserCA.newBuilder().setCertificate(ByteString.copyFrom(CertificateChain.encode(root)))
+        .setKey(ByteString.copyFrom(PrivateKeys.toPkcs8(pair.getPrivate()).encode())).build();
+  }
+
+  public static X509Certificate root(UserCA authority) {
+    return CertificateChain.parse(authority.getCertificate().toByteArray()).getFirst();
+  }
+
+  /** The form of {@code UserCA.provider_digest}. */
+  public static ByteString digest(ByteString provider) {
+    try {
+      return ByteString.copyFrom(MessageDigest.getInstance("SHA-256").digest(provider.toByteArray()));
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  /** The name becomes the common name, and each group a unit, with its prefix: so no unit is a node's role. */
+  public static IssueUserCertificateResponse issue(UserCA authority, CertificateRequest request, User user, Instant now) {
+    // Given as texts, values that begin with # would be read as encoded ones.
+    X500NameBuilder subject = new X500NameBuilder();
+    user.getGroupsList().forEach(group -> subject.addRDN(BCStyle.OU, new DERUTF8String(group)));
+    subject.addRDN(BCStyle.CN, new DERUTF8String(user.getName()));
+    Instant end = now.plus(VALIDITY).truncatedTo(ChronoUnit.SECONDS);
+    X509Certificate signed = CertificateProfile.user(request.publicKey(), subject.build(), now.minus(BACKDATE), end,
+        root(authority), PrivateKeys.parse(authority.getKey().toByteArray()));
+    return IssueUserCertificateResponse.newBuilder().setUser(user).setExpiresAt(WireTime.timestamp(end))
+        .setCertificate(new String(CertificateChain.encode(signed), StandardCharsets.US_ASCII)).build();
+  }
+
+  /**
+   * Returns the user of a certificate.
+   *
+   * @param authority empty if nobody has logged in yet
+   * @throws IdentityException with the reason why it does not count
+   */
+  public static User check(Optional<UserCA> authority, byte[] der, Instant now) {
+    X509Certificate shown = CertificateChain.decode(der);
+    if (authority.isEmpty() || shown.getBasicConstraints() >= 0 || !isSigned(shown, root(authority.get()))) {
+      throw new IdentityException("your login is from another swarm, or from before its login provider changed");
+    }
+    if (now.isAfter(shown.getNotAfter().toInstant())) {
+      throw new IdentityException("your login expired at " + shown.getNotAfter().toInstant());
+    }
+    if (now.isBefore(shown.getNotBefore().toInstant())) {
+      throw new IdentityException("your login is not valid before " + shown.getNotBefore().toInstant());
+    }
+    X500Name subject = X500Name.getInstance(shown.getSubjectX500Principal().getEncoded());
+    return User.newBuilder().setWay(User.Way.OIDC).setName(values(subject, BCStyle.CN).getFirst())
+        .addAllGroups(values(subject, BCStyle.OU)).build();
+  }
+
+  private static boolean isSigned(X509Certificate shown, X509Certificate root) {
+    try {
+      shown.verify(root.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException other) {
+      return false;
+    }
+  }
+
+  private static List<String> values(X500Name name, ASN1ObjectIdentifier type) {
+    return Arrays.stream(name.getRDNs(type)).map(part -> ((ASN1String) part.getFirst().getValue()).getString()).toList();
+  }
+}

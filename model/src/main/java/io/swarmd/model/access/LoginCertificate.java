@@ -1,0 +1,17 @@
+package io.swarmd.model.access;
+
+import java.security.cert.X509Certificate;
+import javax.security.auth.x500.X500Principal;
+
+/** Recognizes the certificates of {@code swarmctl login} by the name of their issuer (teams sheet, 5.2). */
+public final class LoginCertificate {
+
+  public static final X500Principal ISSUER = new X500Principal("CN=swarmd-login-ca");
+
+  private LoginCertificate() {}
+
+  /** Anybody can make a certificate with that issuer: it names a user only after a manager has checked it. */
+  public static boolean isClaimed(X509Certificate certificate) {
+    return ISSUER.equals(certificate.getIssuerX500Principal());
+  }
+}

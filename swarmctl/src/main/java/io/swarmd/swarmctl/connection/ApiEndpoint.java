@@ -1,0 +1,181 @@
+package io.swarmd.swarmctl.connection;
+
+import io.swarmd.model.certificate.CertificateText;
+import io.swarmd.proto.ProviderClient;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.UnixDomainSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+
+/** The Docker API of a manager, on a unix socket or by TLS. Its exceptions have messages for users. Thread-safe. */
+public final class ApiEndpoint {
+
+  public static final String TCP = "tcp://";
+  public static final String AUTHORITIES = "ca.pem";
+  public static final String CERTIFICATE = "cert.pem";
+  public static final String KEY = "key.pem";
+
+  private static final String UNIX = "unix://";
+  private static final int USUAL_PORT = 2376;
+  private static final int CONNECT_MILLIS = 10_000;
+
+  /** @param socket closing it ends all reads and writes at once */
+  record Connection(InputStream in, OutputStream out, Closeable socket) {
+
+    void close() {
+      try {
+        socket.close();
+      } catch (IOException gone) {
+        // It is closed either way.
+      }
+    }
+  }
+
+  private final String host;
+  private final Path certificates;
+  private SSLContext tls;
+
+  /**
+   * @param host as {@link #normal} returns it
+   * @param certificates a directory with the files that docker has for TLS
+   */
+  ApiEndpoint(String host, Path certificates) {
+    this.host = host;
+    this.certificates = certificates;
+  }
+
+  /** Returns {@code unix:///PATH} or {@code tcp://HOST:PORT}. The scheme tcp and its port may be left out. */
+  public static String normal(String typed) throws IOException {
+    if (typed.startsWith(UNIX)) {
+      return typed;
+    }
+    if (typed.startsWith("ssh://")) {
+      throw new IOException("swarmctl does not connect to " + typed + ": log in there by ssh, and run it on the manager");
+    }
+    String refusal = "\"" + typed + "\" is neither HOST:PORT nor unix:///PATH";
+    try {
+      URI address = new URI(TCP + typed.replaceFirst("^(tcp|https)://", "").replaceFirst("/$", ""));
+      if (address.getHost() == null || address.getPort() > 65_535 || !address.getPath().isEmpty()) {
+        throw new IOException(refusal);
+      }
+      return TCP + address.getHost() + ":" + (address.getPort() < 0 ? USUAL_PORT : address.getPort());
+    } catch (URISyntaxException malformed) {
+      throw new IOException(refusal, malformed);
+    }
+  }
+
+  /** Reads the certificates of a file as plain PEM. */
+  public static String readCertificates(Path file) throws IOException {
+    try {
+      byte[] pem = CertificateText.among(Files.readAllBytes(file));
+      if (pem.length > 0) {
+        return new String(pem, StandardCharsets.US_ASCII);
+      }
+    } catch (IOException unreadable) {
+      throw new IOException(Files.notExists(file) ? "there is no file " + file : file + " cannot be read", unreadable);
+    }
+    throw new IOException(file + " holds no certificate in PEM form");
+  }
+
+  String host() {
+    return host;
+  }
+
+  /** Says what to do when the server refuses the handshake. */
+  String loginAdvice() {
+    return Files.exists(certificates.resolve(CERTIFICATE)) ? "it refuses the certificate in " + certificates
+        : "you are not logged in: run 'swarmctl login " + host.substring(TCP.length()) + "'";
+  }
+
+  Connection open() throws IOException {
+    SSLContext context = host.startsWith(UNIX) ? null : tls();
+    try {
+      return context == null ? openUnix() : openTls(context);
+    } catch (IOException failed) {
+      throw new IOException("cannot connect to " + host + ": "
+          + (failed instanceof UnknownHostException ? "the host is not known" : ProviderClient.reason(failed))
+          + (ProviderClient.isDistrust(failed) ? ": see --tlscacert of 'swarmctl login'" : ""), failed);
+    }
+  }
+
+  private Connection openUnix() throws IOException {
+    SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(host.substring(UNIX.length())));
+    return new Connection(new BufferedInputStream(Channels.newInputStream(socket)), Channels.newOutputStream(socket), socket);
+  }
+
+  private Connection openTls(SSLContext context) throws IOException {
+    URI address = URI.create(host);
+    Socket plain = new Socket();
+    try {
+      plain.connect(new InetSocketAddress(address.getHost(), address.getPort()), CONNECT_MILLIS);
+      plain.setTcpNoDelay(true);
+      plain.setKeepAlive(true);
+      plain.setSoTimeout(CONNECT_MILLIS);
+      SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(plain, address.getHost(), address.getPort(), true);
+      SSLParameters parameters = socket.getSSLParameters();
+      parameters.setEndpointIdentificationAlgorithm("HTTPS");
+      socket.setSSLParameters(parameters);
+      socket.startHandshake();
+      plain.setSoTimeout(0);
+      return new Connection(new BufferedInputStream(socket.getInputStream()), socket.getOutputStream(), plain);
+    } catch (IOException failed) {
+      plain.close();
+      throw failed;
+    }
+  }
+
+  private synchronized SSLContext tls() throws IOException {
+    if (tls == null) {
+      Path authorities = certificates.resolve(AUTHORITIES);
+      try {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(identity(), ProviderClient.trusting(Files.exists(authorities) ? readCertificates(authorities) : ""), null);
+        tls = context;
+      } catch (GeneralSecurityException unusable) {
+        throw new IOException("the certificates in " + certificates + " cannot be used: " + unusable.getMessage(), unusable);
+      }
+    }
+    return tls;
+  }
+
+  private KeyManager[] identity() throws IOException, GeneralSecurityException {
+    if (!Files.exists(certificates.resolve(CERTIFICATE))) {
+      return new KeyManager[0];
+    }
+    if (!Files.isReadable(certificates.resolve(KEY))) {
+      throw new IOException(certificates.resolve(KEY) + " cannot be read");
+    }
+    Certificate[] chain = CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(
+        readCertificates(certificates.resolve(CERTIFICATE)).getBytes(StandardCharsets.US_ASCII))).toArray(Certificate[]::new);
+    // A store of the type PKCS12 would spend a noticeable time on encrypting the key.
+    KeyStore store = KeyStore.getInstance("JKS");
+    store.load(null, null);
+    store.setKeyEntry("user", ClientKeys.parse(Files.readAllBytes(certificates.resolve(KEY)), chain[0].getPublicKey()),
+        new char[0], chain);
+    KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
+    keys.init(store, new char[0]);
+    return keys.getKeyManagers();
+  }
+}

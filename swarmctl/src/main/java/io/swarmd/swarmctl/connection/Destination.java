@@ -1,0 +1,89 @@
+package io.swarmd.swarmctl.connection;
+
+import io.grpc.Channel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Chooses between the control socket, where a caller may do everything, and a Docker API, which knows users (teams sheet, 5.5). */
+public final class Destination {
+
+  public static final String USUAL_SOCKET = "/var/run/swarmd.sock";
+  /** In front of the value of {@code --host}. */
+  public static final String HOST = "docker-host:";
+  /** In front of the value of {@code --context}. */
+  public static final String CONTEXT = "docker-context:";
+
+  private static final String UNIX = "unix://";
+  /** Where the packages put the Docker API. */
+  private static final List<String> USUAL_APIS = List.of("/run/swarmd-docker.sock", "/run/docker.sock");
+
+  private final Function<String, String> environment;
+  private final Map<String, Channel> gateways = new HashMap<>();
+
+  public Destination(Function<String, String> environment) {
+    this.environment = environment;
+  }
+
+  /**
+   * Returns a channel to a manager.
+   *
+   * @param address the path of a control socket, or a value with {@link #HOST} or {@link #CONTEXT} in front
+   * @throws StatusRuntimeException with the reason when there is no way there
+   */
+  public synchronized Channel connect(String address) {
+    if (gateways.containsKey(address)) {
+      return gateways.get(address);
+    }
+    try {
+      if (address.startsWith(HOST)) {
+        return gateway(address, ofHost(address.substring(HOST.length())));
+      }
+      if (address.startsWith(CONTEXT)) {
+        return gateway(address, DockerContext.named(address.substring(CONTEXT.length()), environment).endpoint());
+      }
+      try {
+        return SocketConnection.connect(address);
+      } catch (StatusRuntimeException closed) {
+        return gateway(address, inPlaceOf(address).orElseThrow(() -> closed));
+      }
+    } catch (IOException unusable) {
+      throw Status.UNAVAILABLE.withDescription(unusable.getMessage()).asRuntimeException();
+    }
+  }
+
+  private Channel gateway(String address, ApiEndpoint endpoint) {
+    return gateways.computeIfAbsent(address, first -> new GatewayChannel(endpoint));
+  }
+
+  /** Takes the certificates where docker would, or else those of a context with that address. */
+  private ApiEndpoint ofHost(String typed) throws IOException {
+    String host = ApiEndpoint.normal(typed);
+    Optional<Path> given = DockerContext.variable(environment, "DOCKER_CERT_PATH").map(Path::of);
+    return new ApiEndpoint(host, given.isPresent() ? given.get()
+        : DockerContext.at(host, environment).map(DockerContext::certificates).orElse(DockerContext.home(environment)));
+  }
+
+  /** Where this machine has a control socket, no other swarm is ever taken for it. */
+  private Optional<ApiEndpoint> inPlaceOf(String address) throws IOException {
+    Path socket = Path.of(address.replaceFirst("^" + UNIX, ""));
+    boolean isUsual = address.equals(USUAL_SOCKET);
+    if (Files.notExists(socket)) {
+      Optional<DockerContext> login = isUsual ? DockerContext.currentLogin(environment) : Optional.empty();
+      return login.isPresent() ? Optional.of(login.get().endpoint()) : Optional.empty();
+    }
+    if (Files.isWritable(socket)) {
+      return Optional.empty();
+    }
+    return DockerContext.variable(environment, "DOCKER_HOST").filter(host -> host.startsWith(UNIX))
+        .or(() -> USUAL_APIS.stream().filter(path -> isUsual && Files.exists(Path.of(path))).findFirst().map(UNIX::concat))
+        .map(host -> new ApiEndpoint(host, DockerContext.home(environment)));
+  }
+}

@@ -1,0 +1,142 @@
+package io.swarmd.swarmctl.login;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
+import io.swarmd.api.v1.LoginProvider;
+import io.swarmd.proto.ProviderClient;
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.connection.DockerContext;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Map;
+
+/** Gets an ID token for a user who confirms a code in a browser, on any machine (RFC 8628). */
+final class DeviceFlow {
+
+  private static final Duration USUAL_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration USUAL_VALIDITY = Duration.ofMinutes(10);
+  private static final int MOST_SECONDS = 3600;
+  /** Failed polls in a row that end the login; a laptop may change its network meanwhile. */
+  private static final int MOST_FAILURES = 3;
+  private static final String EXPIRED = "the code expired before it was confirmed: run 'swarmctl login' again";
+
+  private final Invocation in;
+  private final LoginProvider provider;
+  private final ProviderClient client;
+  /** Of PKCE, which some providers demand here too. The others ignore it. */
+  private final String verifier;
+
+  private DeviceFlow(Invocation in, LoginProvider provider, ProviderClient client) {
+    this.in = in;
+    this.provider = provider;
+    this.client = client;
+    byte[] random = new byte[32];
+    new SecureRandom().nextBytes(random);
+    this.verifier = Base64.getUrlEncoder().withoutPadding().encodeToString(random);
+  }
+
+  static String idToken(Invocation in, LoginProvider provider) throws IOException {
+    if (provider.getDeviceAuthorizationEndpoint().isEmpty()) {
+      throw new CommandException("the provider " + provider.getIssuer() + " does not offer the device flow, which this login needs");
+    }
+    try (ProviderClient client = new ProviderClient(provider.getCaCertificates())) {
+      DeviceFlow flow = new DeviceFlow(in, provider, client);
+      return flow.await(flow.start());
+    }
+  }
+
+  private Struct start() throws IOException {
+    Struct code = post(provider.getDeviceAuthorizationEndpoint(), Map.of("client_id", provider.getClientId(),
+        "scope", String.join(" ", provider.getScopesList()), "code_challenge", challenge(), "code_challenge_method", "S256"));
+    if (text(code, "device_code").isEmpty()) {
+      throw refusal(code);
+    }
+    String whole = text(code, "verification_uri_complete");
+    in.err().println("Open " + (whole.isEmpty() ? text(code, "verification_uri") : whole) + " in a browser, and "
+        + (whole.isEmpty() ? "enter" : "confirm") + " the code " + text(code, "user_code"));
+    in.err().flush();
+    return code;
+  }
+
+  private String challenge() {
+    try {
+      return Base64.getUrlEncoder().withoutPadding().encodeToString(
+          MessageDigest.getInstance("SHA-256").digest(verifier.getBytes(StandardCharsets.US_ASCII)));
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  private String await(Struct code) throws IOException {
+    Duration interval = seconds(code, "interval", USUAL_INTERVAL);
+    long end = in.nanos() + seconds(code, "expires_in", USUAL_VALIDITY).toNanos();
+    int failures = 0;
+    while (in.nanos() - end < 0) {
+      in.sleep(interval);
+      try {
+        Struct answer = post(provider.getTokenEndpoint(), Map.of("grant_type", "urn:ietf:params:oauth:grant-type:device_code",
+            "device_code", text(code, "device_code"), "client_id", provider.getClientId(), "code_verifier", verifier));
+        failures = 0;
+        switch (text(answer, "error")) {
+          case "" -> {
+            if (text(answer, "id_token").isEmpty()) {
+              throw new CommandException("the provider gave no ID token: the client " + provider.getClientId()
+                  + " needs the scope openid there");
+            }
+            return text(answer, "id_token");
+          }
+          case "authorization_pending" -> { }
+          case "slow_down" -> interval = interval.plus(USUAL_INTERVAL);
+          case "expired_token" -> throw new CommandException(EXPIRED);
+          default -> throw refusal(answer);
+        }
+      } catch (IOException unanswered) {
+        if (++failures == MOST_FAILURES) {
+          throw unanswered;
+        }
+        interval = interval.multipliedBy(2);
+      }
+    }
+    throw new CommandException(EXPIRED);
+  }
+
+  private CommandException refusal(Struct answer) {
+    String error = text(answer, "error");
+    String detail = text(answer, "error_description");
+    return new CommandException((switch (error) {
+      case "access_denied", "authorization_declined" -> "the login was denied at the provider";
+      case "invalid_client", "unauthorized_client" -> "the provider does not accept the client " + provider.getClientId()
+          + ": it must be a public client that may use the device flow";
+      default -> "the provider refuses the login: " + (error.isEmpty() ? "it gave no reason" : ProviderClient.shown(error));
+    }) + (detail.isEmpty() ? "" : " (" + ProviderClient.shown(detail) + ")"));
+  }
+
+  private Struct post(String url, Map<String, String> form) throws IOException {
+    ProviderClient.Answer answer = client.post(url, form);
+    try {
+      Struct json = DockerContext.parse(answer.body());
+      if (answer.status() == 200 || (answer.status() < 500 && json.containsFields("error"))) {
+        return json;
+      }
+    } catch (InvalidProtocolBufferException other) {
+      throw new IOException(url + " answers with the status " + answer.status() + " and no JSON", other);
+    }
+    throw new IOException(url + " answers with the status " + answer.status());
+  }
+
+  private static String text(Struct json, String name) {
+    return DockerContext.text(json, name);
+  }
+
+  private static Duration seconds(Struct json, String name, Duration usual) {
+    double given = json.getFieldsOrDefault(name, Value.getDefaultInstance()).getNumberValue();
+    return given >= 1 ? Duration.ofSeconds((long) Math.min(given, MOST_SECONDS)) : usual;
+  }
+}

@@ -1,0 +1,156 @@
+package io.swarmd.swarmctl.login;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import io.swarmd.api.v1.IssueUserCertificateRequest;
+import io.swarmd.api.v1.IssueUserCertificateResponse;
+import io.swarmd.api.v1.LoginProvider;
+import io.swarmd.model.text.PastedText;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.proto.ProviderClient;
+import io.swarmd.swarmctl.command.ArgumentRule;
+import io.swarmd.swarmctl.command.Command;
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Flag;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.Program;
+import io.swarmd.swarmctl.command.UsageException;
+import io.swarmd.swarmctl.connection.ApiEndpoint;
+import io.swarmd.swarmctl.connection.ClientKeys;
+import io.swarmd.swarmctl.connection.DockerContext;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** {@code swarmctl login} and {@code logout} (teams sheet, 5.3). */
+public final class LoginCommands {
+
+  private static final Flag AUTHORITY = Flag.text("--tlscacert",
+      "file of the CA that signed the manager's certificate; it is kept for later logins");
+  private static final String PATH = "/swarmd/login";
+
+  private LoginCommands() {}
+
+  public static Command login() {
+    return Command.of("login", "Log in at the swarm's provider, and write a docker context that is valid for 12 hours",
+        "[host[:port]]", ArgumentRule.most(1, "login command takes at most 1 argument"), List.of(AUTHORITY), in -> run(in, true));
+  }
+
+  public static Command logout() {
+    return Command.of("logout", "Delete the key and the certificate of a login", "[host[:port]]",
+        ArgumentRule.most(1, "logout command takes at most 1 argument"), List.of(), in -> run(in, false));
+  }
+
+  private static void run(Invocation in, boolean isLogin) {
+    try {
+      String typed = in.arguments().isEmpty() ? PastedText.trimmed(in.text("-H")) : in.argument();
+      Optional<String> host = typed.isEmpty() ? Optional.empty() : Optional.of(ApiEndpoint.normal(typed));
+      if (host.isPresent() && !host.get().startsWith(ApiEndpoint.TCP)) {
+        throw new UsageException("a unix socket knows its users without a login: name the TLS port of a manager, as HOST:PORT");
+      }
+      DockerContext context = context(in, host);
+      if (isLogin) {
+        login(in, context, host.orElse(context.host()));
+      } else {
+        logout(in, context);
+      }
+    } catch (FileSystemException failed) {
+      throw new CommandException("cannot change the docker context: " + failed.getFile() + ": "
+          + Optional.ofNullable(failed.getReason()).orElse("it is not writable"));
+    } catch (IOException failed) {
+      throw new CommandException(failed.getMessage());
+    }
+  }
+
+  private static DockerContext context(Invocation in, Optional<String> host) throws IOException {
+    Function<String, String> environment = name -> in.variable(name).orElse(null);
+    String name = PastedText.trimmed(in.text(Program.CONTEXT.name()));
+    if (name.isEmpty() && host.isEmpty()) {
+      return DockerContext.currentLogin(environment).orElseThrow(
+          () -> new UsageException("name a manager as HOST:PORT: the current docker context is not from a login"));
+    }
+    if (name.isEmpty()) {
+      name = DockerContext.at(host.get(), environment).filter(DockerContext::isLogin).map(DockerContext::name)
+          .orElse(URI.create(host.get()).getHost().replaceAll("[^\\w.-]+", "-").replaceAll("^-|-$", "").replaceAll("^.$", "swarm-$0"));
+    }
+    if (!name.matches("[a-zA-Z0-9][\\w.+-]+") || name.equals("default")) {
+      throw new UsageException("docker does not allow the name \"" + name + "\" for a context: give another with --context");
+    }
+    DockerContext context = DockerContext.named(name, environment);
+    if (!context.host().isEmpty() && !context.isLogin()) {
+      throw new CommandException("the docker context " + name + " is not from a login: give another name with --context");
+    }
+    if (context.host().isEmpty() && host.isEmpty()) {
+      throw new UsageException("there is no docker context " + name + ": name a manager as HOST:PORT");
+    }
+    if (!context.host().isEmpty() && !in.given(Program.CONTEXT.name()) && !context.host().equals(host.orElseThrow())) {
+      throw new CommandException("the docker context " + name + " is for " + context.host() + ": give a name with --context");
+    }
+    return context;
+  }
+
+  private static void login(Invocation in, DockerContext context, String host) throws IOException {
+    Path kept = context.certificates().resolve(ApiEndpoint.AUTHORITIES);
+    String authorities = in.given(AUTHORITY.name()) ? ApiEndpoint.readCertificates(Path.of(in.text(AUTHORITY.name())))
+        : Files.exists(kept) ? ApiEndpoint.readCertificates(kept) : "";
+    LoginProvider provider = ask(host, authorities, "", LoginProvider.newBuilder()).build();
+    String token = DeviceFlow.idToken(in, provider);
+    ClientKeys.NewKey key = ClientKeys.create();
+    IssueUserCertificateResponse issued = ask(host, authorities,
+        JsonFormat.printer().print(IssueUserCertificateRequest.newBuilder().setIdToken(token).setCsr(key.request())),
+        IssueUserCertificateResponse.newBuilder()).build();
+    context.save(host, issued.getUser().getName(), Map.of(ApiEndpoint.AUTHORITIES, authorities, ApiEndpoint.KEY, key.key(),
+        ApiEndpoint.CERTIFICATE, issued.getCertificate()));
+    in.out().println("Logged in as " + issued.getUser().getName() + " until " + WireTime.instant(issued.getExpiresAt()) + ".");
+    in.out().println("Run 'docker context use " + context.name() + "', or give docker and swarmctl '--context " + context.name()
+        + "'.");
+  }
+
+  /** @param body empty for a GET */
+  private static <B extends Message.Builder> B ask(String host, String authorities, String body, B answer) throws IOException {
+    String server = host.substring(ApiEndpoint.TCP.length());
+    String url = "https://" + server + PATH;
+    try (ProviderClient client = new ProviderClient(authorities)) {
+      ProviderClient.Answer got = body.isEmpty() ? client.get(url) : client.post(url, "application/json", body);
+      if (got.status() != 200) {
+        String message = DockerContext.text(DockerContext.parse(got.body()), "message");
+        throw new CommandException(message.isEmpty() || message.equals("page not found") ? noLogin(server) : message);
+      }
+      JsonFormat.parser().ignoringUnknownFields().merge(got.body(), answer);
+      return answer;
+    } catch (InvalidProtocolBufferException other) {
+      throw new CommandException(noLogin(server));
+    } catch (IOException failed) {
+      if (failed.getCause() == null || failed.getCause().getCause() == null) {
+        throw failed;
+      }
+      String reason = ProviderClient.reason(failed);
+      if (ProviderClient.isDistrust(failed)) {
+        throw new CommandException(server + ": " + reason + ": give the certificate of its CA with --tlscacert, and use a host "
+            + "name that its certificate has");
+      }
+      // Without a provider the server refuses the handshake, and its alert may get lost when it closes the connection.
+      throw new CommandException(failed.getCause().getCause() instanceof ConnectException || !body.isEmpty()
+          ? "cannot reach " + server + ": " + reason : noLogin(server) + " (" + reason + ")");
+    }
+  }
+
+  private static String noLogin(String server) {
+    return server + " offers no login: it must be the Docker API of a manager, and the access policy needs the key oidc";
+  }
+
+  /** The context stays: docker fails when its current one is gone, and the next login needs the address and the CA. */
+  private static void logout(Invocation in, DockerContext context) throws IOException {
+    boolean hadKey = Files.deleteIfExists(context.certificates().resolve(ApiEndpoint.KEY));
+    Files.deleteIfExists(context.certificates().resolve(ApiEndpoint.CERTIFICATE));
+    in.out().println(hadKey ? "Logged out. 'docker context rm " + context.name() + "' removes the context too." : "Not logged in.");
+  }
+}

@@ -1,0 +1,43 @@
+package io.swarmd.swarmd.flags;
+
+import io.swarmd.identity.certificate.UserAuthority;
+import io.swarmd.model.access.LoginCertificate;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.stream.Stream;
+import javax.net.ssl.X509TrustManager;
+
+/**
+ * Lets the certificates of logins through the handshake of the Docker API, which proves only that the client has the key. The
+ * leader checks them for each request: its CA changes while connections last, and a refused user should read why.
+ */
+final class LoginTrust implements X509TrustManager {
+
+  private final X509TrustManager others;
+  /** Clients show a certificate only if the server names its issuer. Only the name of this one is sent. */
+  private final X509Certificate named = UserAuthority.root(UserAuthority.create(Instant.now()));
+
+  /** @param others checks all other certificates */
+  LoginTrust(X509TrustManager others) {
+    this.others = others;
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    if (!LoginCertificate.isClaimed(chain[0])) {
+      others.checkClientTrusted(chain, type);
+    }
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    throw new CertificateException("this is the trust of a server");
+  }
+
+  @Override
+  public X509Certificate[] getAcceptedIssuers() {
+    return Stream.concat(Arrays.stream(others.getAcceptedIssuers()), Stream.of(named)).toArray(X509Certificate[]::new);
+  }
+}

@@ -1,0 +1,315 @@
+package io.swarmd.swarmd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.grpc.Channel;
+import io.grpc.Context;
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.Cluster;
+import io.swarmd.api.ControlGrpc;
+import io.swarmd.api.ListClustersRequest;
+import io.swarmd.api.WatchActionKind;
+import io.swarmd.api.WatchGrpc;
+import io.swarmd.api.WatchMessage;
+import io.swarmd.api.WatchRequest;
+import io.swarmd.api.v1.AccessGrpc;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.ApplyPolicyRequest;
+import io.swarmd.api.v1.BackupGrpc;
+import io.swarmd.api.v1.RemovePolicyRequest;
+import io.swarmd.api.v1.TakeBackupRequest;
+import io.swarmd.api.v1.Team;
+import io.swarmd.api.v1.User;
+import io.swarmd.api.v1.UserCA;
+import io.swarmd.dockerapi.login.FakeProvider;
+import io.swarmd.identity.IdentityException;
+import io.swarmd.identity.certificate.CertificateChain;
+import io.swarmd.identity.certificate.CertificateRequest;
+import io.swarmd.identity.certificate.PrivateKeys;
+import io.swarmd.identity.certificate.UserAuthority;
+import io.swarmd.identity.lock.UnlockKey;
+import io.swarmd.proto.ProviderClient;
+import io.swarmd.raftstore.backup.BackupFile;
+import io.swarmd.swarmd.DockerDrivenNode.CommandResult;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.lang.invoke.MethodHandleProxies;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Proxy;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.KeyPair;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Logins at a fake provider with swarmctl, and what docker and swarmctl may do then (teams sheet, section 5). */
+@Timeout(180)
+class LoginTest {
+
+  private static final String ALICE = "alice@example.org";
+
+  private static Path base;
+  private static OpensslAuthority authority;
+  private static String address;
+  private static DockerDrivenNode node;
+  private static FakeProvider provider;
+  private static AccessPolicy policy;
+  /** The module swarmctl is no dependency of this one, and a process for each command would take seconds. */
+  private static URLClassLoader swarmctl;
+
+  private final List<Duration> pauses = new ArrayList<>();
+  private Path config;
+
+  @BeforeAll
+  static void start() throws IOException {
+    Path classes = Path.of("../swarmctl/target/classes");
+    assumeTrue(Files.exists(classes), "needs swarmctl");
+    swarmctl = new URLClassLoader(new URL[] {classes.toUri().toURL(), Path.of("../compose/target/classes").toUri().toURL()},
+        LoginTest.class.getClassLoader());
+    base = LocalSwarm.temporaryDirectory();
+    authority = new OpensslAuthority(Files.createDirectory(base.resolve("ca")));
+    authority.issue("server", "subjectAltName=IP:127.0.0.1\nextendedKeyUsage=serverAuth");
+    address = "127.0.0.1:" + LocalSwarm.freePort();
+    node = new DockerDrivenNode(base, "alpha", "--listen-engine-api", "tcp://" + address, "--tlsverify", "--tlscacert",
+        file("ca.pem"), "--tlscert", file("server.pem"), "--tlskey", file("server-key.pem")).createSwarm();
+    provider = new FakeProvider();
+    policy = AccessPolicy.newBuilder().setOidc(provider.settings()).addViewers("vera")
+        .addTeams(Team.newBuilder().setName("shop").addStacks("shop").addMembers("oidc:shop-devs")).build();
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    if (provider != null) {
+      provider.close();
+      node.close();
+      swarmctl.close();
+    }
+  }
+
+  @BeforeEach
+  void begin() throws IOException {
+    config = Files.createTempDirectory(base, "docker");
+    provider.user(ALICE, "shop-devs");
+    apply(policy);
+    await().ignoreExceptions().until(() -> anonymous("/_ping").status() == 200);
+  }
+
+  private static String file(String name) {
+    return authority.file(name).toString();
+  }
+
+  private static void apply(AccessPolicy wanted) {
+    AccessGrpc.newBlockingStub(node.manager()).applyPolicy(ApplyPolicyRequest.newBuilder().setPolicy(wanted).build());
+  }
+
+  private static void removePolicy() {
+    AccessGrpc.newBlockingStub(node.manager()).removePolicy(RemovePolicyRequest.getDefaultInstance());
+  }
+
+  private static ProviderClient.Answer anonymous(String path) throws IOException {
+    try (ProviderClient client = new ProviderClient(Files.readString(authority.file("ca.pem")))) {
+      return client.get("https://" + address + path);
+    }
+  }
+
+  @SuppressWarnings("unchecked")
+  private Function<String, Channel> connector() throws ReflectiveOperationException {
+    Class<?> type = swarmctl.loadClass("io.swarmd.swarmctl.connection.Destination");
+    Object destination = type.getConstructor(Function.class).newInstance(environment());
+    return MethodHandleProxies.asInterfaceInstance(Function.class,
+        MethodHandles.lookup().unreflect(type.getMethod("connect", String.class)).bindTo(destination));
+  }
+
+  private Function<String, String> environment() {
+    return Map.of("DOCKER_CONFIG", config.toString())::get;
+  }
+
+  /** Runs a command whose pauses take no time. */
+  private CommandResult swarmctl(String command) throws ReflectiveOperationException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    Class<?> pause = swarmctl.loadClass("io.swarmd.swarmctl.command.CommandContext$Pause");
+    Constructor<?> context = pause.getEnclosingClass().getConstructors()[0];
+    Object program = swarmctl.loadClass("io.swarmd.swarmctl.SwarmctlMain").getMethod("program", pause.getEnclosingClass())
+        .invoke(null, context.newInstance(InputStream.nullInputStream(), new PrintStream(out), new PrintStream(err), environment(),
+            connector(), (Supplier<Instant>) Instant::now, (LongSupplier) System::nanoTime,
+            Proxy.newProxyInstance(swarmctl, new Class<?>[] {pause}, (self, method, span) -> pauses.add((Duration) span[0]))));
+    int code = (int) program.getClass().getMethod("run", String[].class).invoke(program, (Object) command.split(" "));
+    return new CommandResult(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+  }
+
+  private CommandResult login() throws ReflectiveOperationException {
+    return swarmctl("login " + address + " --context work --tlscacert " + file("ca.pem"));
+  }
+
+  private CommandResult docker(String command) {
+    return DockerDrivenNode.run(List.of("docker", "--config", config.toString(), "--context", "work"), "", command.split(" "));
+  }
+
+  private Path saved(String name) throws IOException {
+    try (Stream<Path> files = Files.walk(config)) {
+      return files.filter(path -> path.endsWith(name)).findFirst().orElseThrow();
+    }
+  }
+
+  private void save(UserCA signer, User.Builder user, Instant at) throws IOException {
+    KeyPair key = PrivateKeys.generate();
+    Files.write(saved("key.pem"), PrivateKeys.toSec1(key).encode());
+    Files.writeString(saved("cert.pem"),
+        UserAuthority.issue(signer, CertificateRequest.parse(CertificateRequest.create(key)), user.build(), at).getCertificate());
+  }
+
+  private UserCA ofBackup() throws IOException {
+    UnlockKey key = UnlockKey.generate(new SecureRandom());
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    BackupGrpc.newBlockingStub(node.manager()).takeBackup(TakeBackupRequest.newBuilder().setRestoreKey(key.text()).build())
+        .forEachRemaining(part -> bytes.writeBytes(part.getData().toByteArray()));
+    return BackupFile.read(Files.write(config.resolve("backup"), bytes.toByteArray()), key).objects().stream()
+        .flatMap(stored -> stored.object() instanceof Cluster cluster ? Stream.of(cluster.getUserCa()) : Stream.empty())
+        .findFirst().orElseThrow();
+  }
+
+  @Test
+  void aMemberLogsInAndDeploys() throws Exception {
+    provider.failWith("authorization_pending", "slow_down");
+    CommandResult login = login();
+    assertThat(login.orFail()).contains("Logged in as " + ALICE, "docker context use work");
+    assertThat(login.err()).contains(provider.issuer() + "/activate", FakeProvider.USER_CODE);
+    assertThat(pauses).extracting(Duration::toSeconds).containsExactly(1L, 1L, 6L);
+    assertThat(Files.getPosixFilePermissions(saved("key.pem"))).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+
+    Path stack = Files.writeString(config.resolve("stack.yml"), "services: {web: {image: 'web:1'}}");
+    node.output("service", "create", "-d", "--no-resolve-image", "--name", "pay_web", "pay:1");
+    swarmctl("--context work stack deploy -c " + stack + " shop").orFail();
+    assertThat(docker("service ls --format {{.Name}}").orFail()).isEqualTo("shop_web");
+    assertThat(swarmctl("--host " + address + " service ls").orFail()).contains("shop_web").doesNotContain("pay_web");
+    assertThat(swarmctl("--host " + address + " service create --name pay_x --image x --host a:192.0.2.1").refusal())
+        .contains("may not");
+    assertThat(swarmctl("--context work cluster unlock-key").refusal()).contains("admins");
+    assertThat(swarmctl("-H unix://" + node.socket() + " service ls").orFail()).contains("shop_web", "pay_web");
+    await().untilAsserted(() -> assertThat(swarmctl("-H unix://" + node.socket() + " audit --user " + ALICE).orFail())
+        .contains("swarmctl login", "shop_web"));
+
+    assertThat(swarmctl("logout " + address).orFail()).contains("Logged out");
+    assertThat(docker("service ls").refusal()).contains("run 'swarmctl login'");
+    assertThat(swarmctl("--context work service ls").refusal()).contains("run 'swarmctl login'");
+  }
+
+  @Test
+  void failedLoginsSayWhyAndWriteNothing() throws Exception {
+    assertThat(swarmctl("login " + address).refusal()).contains("not trusted", "--tlscacert");
+    provider.failWith("access_denied", "expired_token");
+    assertThat(login().refusal()).contains("the login was denied");
+    assertThat(login().refusal()).contains("the code expired");
+    provider.user("mallory@example.org", "guests");
+    assertThat(login().refusal()).contains("user mallory@example.org has no role", "oidc:guests");
+    assertThat(anonymous("/services").status()).isEqualTo(401);
+    apply(policy.toBuilder().clearOidc().clearTeams().build());
+    await().untilAsserted(() -> assertThat(login().refusal()).contains("offers no login"));
+    assertThat(config).isEmptyDirectory();
+  }
+
+  @Test
+  @Tag("teams-29")
+  void aUsersCertificateIsNoManagers() throws Exception {
+    provider.user("#swarm-manager", Stream.concat(Stream.of("swarm-manager", "shop-devs"),
+        IntStream.range(0, 1500).mapToObj(number -> "one-of-many-groups-" + number)).toArray(String[]::new));
+    assertThat(login().orFail()).contains("Logged in as #swarm-manager");
+    List<X509Certificate> issued = CertificateChain.parse(Files.readAllBytes(saved("cert.pem")));
+    assertThat(issued.getFirst().getSubjectX500Principal().getName()).endsWith("swarm-manager,OU=oidc:shop-devs");
+    assertThat(issued.getFirst().getNotAfter()).isCloseTo(Instant.now().plus(Duration.ofHours(12)), 60_000);
+
+    save(ofBackup(), User.newBuilder().setName("vera").addGroups("swarm-manager"), Instant.now());
+    assertThat(docker("swarm join-token manager").refusal()).contains("user vera may not");
+    List<X509Certificate> chain = CertificateChain.parse(Files.readAllBytes(saved("cert.pem")));
+    List<X509Certificate> ofNodes = CertificateChain.parse(ControlGrpc.newBlockingStub(node.manager())
+        .listClusters(ListClustersRequest.getDefaultInstance()).getClusters(0).getRootCa().getCaCert().toByteArray());
+    assertThatThrownBy(() -> CertificateChain.verify(chain, ofNodes, Instant.now())).isInstanceOf(IdentityException.class);
+  }
+
+  @Test
+  @Tag("teams-30")
+  void aLoginRenewsAnExpiredCertificate() throws Exception {
+    login().orFail();
+    User.Builder alice = User.newBuilder().setName(ALICE).addGroups("oidc:shop-devs");
+    save(UserAuthority.create(Instant.now()), alice, Instant.now());
+    assertThat(docker("service ls").refusal()).contains("your login is from another swarm");
+    save(ofBackup(), alice, Instant.now().minus(Duration.ofHours(12).plusSeconds(2)));
+    assertThat(docker("service ls").refusal()).contains("your login expired at", "run 'swarmctl login'");
+    assertThat(swarmctl("--context work service ls").refusal()).contains("your login expired at");
+    docker("context use work").orFail();
+    swarmctl("login").orFail();
+    docker("service ls").orFail();
+  }
+
+  @Test
+  void aLoginEndsWithItsProvider() throws Exception {
+    login().orFail();
+    Iterator<WatchMessage> open = WatchGrpc.newBlockingStub(connector().apply("docker-context:work")).watch(watchOf("config"));
+    open.next();
+    apply(policy.toBuilder().clearOidc().clearTeams().addAdmins("*").build());
+    assertThatThrownBy(open::next).isInstanceOf(StatusRuntimeException.class);
+    assertThat(docker("service ls").refusal()).contains("your login no longer counts");
+    removePolicy();
+    assertThat(docker("swarm join-token manager").refusal()).contains("your login no longer counts");
+    assertThat(swarmctl("--context work node ls").refusal()).contains("your login no longer counts");
+    apply(policy);
+    assertThat(docker("service ls").refusal()).contains("from before its login provider changed");
+  }
+
+  private static WatchRequest watchOf(String kind) {
+    return WatchRequest.newBuilder().setIncludeOldObject(true)
+        .addEntries(WatchRequest.WatchEntry.newBuilder().setKind(kind).setAction(WatchActionKind.WATCH_ACTION_UPDATE)).build();
+  }
+
+  @Test
+  void onlyBackupsHaveTheUsersCa() throws Exception {
+    apply(policy.toBuilder().setOidc(provider.settings().toBuilder().setNameClaim("sub")).build());
+    try (Context.CancellableContext watching = Context.current().withCancellation()) {
+      Iterator<WatchMessage> changes = watching.call(() -> WatchGrpc.newBlockingStub(node.manager()).watch(watchOf("cluster")));
+      changes.next();
+      login().orFail();
+      assertThat(changes.next().toString()).contains("root_ca").doesNotContain("user_ca");
+    }
+    assertThat(ControlGrpc.newBlockingStub(node.manager()).listClusters(ListClustersRequest.getDefaultInstance()).toString())
+        .doesNotContain("user_ca");
+    assertThat(ofBackup().getKey().toStringUtf8()).contains("PRIVATE KEY");
+  }
+
+  @Test
+  void swarmctlTakesTheCertificatesThatDockerHas() throws Exception {
+    authority.issue("vera", "extendedKeyUsage=clientAuth");
+    authority.openssl("rsa", "-in", "vera-key.pem", "-traditional", "-out", config.resolve("key.pem").toString());
+    Files.copy(authority.file("vera.pem"), config.resolve("cert.pem"));
+    Files.copy(authority.file("ca.pem"), config.resolve("ca.pem"));
+    assertThat(swarmctl("node ls --host tcp://" + address).orFail()).contains("alpha");
+    assertThat(swarmctl("node drain alpha --host tcp://" + address).refusal()).contains("vera");
+  }
+}
