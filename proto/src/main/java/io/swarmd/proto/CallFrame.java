@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 
 /**
  * A piece of a gRPC call that a user makes through the Docker API (teams sheet, 5.4): one byte for the kind, four for the length,
  * and the content. There is no frame for metadata, so a client cannot name a user.
  */
+@SuppressWarnings("ArrayRecordComponent") // frames are never compared, and messages are too large to copy
 public record CallFrame(Kind kind, byte[] content) {
 
   /** The method's full name follows. */
@@ -22,8 +24,9 @@ public record CallFrame(Kind kind, byte[] content) {
   public static final String MEDIA_TYPE = "application/vnd.swarmd.call";
 
   private static final int HEAD_BYTES = 5;
+  /** By their numbers. */
+  private static final List<Kind> KINDS = List.of(Kind.MESSAGE, Kind.HALF_CLOSE, Kind.STATUS);
 
-  /** Their order is their number. */
   public enum Kind {
     MESSAGE,
     /** The client has sent its last message. */
@@ -34,7 +37,8 @@ public record CallFrame(Kind kind, byte[] content) {
 
   public static CallFrame of(Status status) {
     byte[] text = Objects.requireNonNullElse(status.getDescription(), "").getBytes(StandardCharsets.UTF_8);
-    return new CallFrame(Kind.STATUS, ByteBuffer.allocate(1 + text.length).put((byte) status.getCode().value()).put(text).array());
+    return new CallFrame(Kind.STATUS,
+        ByteBuffer.allocate(1 + text.length).put((byte) status.getCode().value()).put(text).array());
   }
 
   public Status status() {
@@ -47,7 +51,7 @@ public record CallFrame(Kind kind, byte[] content) {
     DataInputStream data = new DataInputStream(in);
     int kind = data.readUnsignedByte();
     int length = data.readInt();
-    if (kind >= Kind.values().length || length < 0) {
+    if (kind >= KINDS.size() || length < 0) {
       throw Status.INTERNAL.withDescription("a frame of the call is malformed").asRuntimeException();
     }
     if (length > most) {
@@ -57,10 +61,11 @@ public record CallFrame(Kind kind, byte[] content) {
     if (content.length < length) {
       throw new EOFException();
     }
-    return new CallFrame(Kind.values()[kind], content);
+    return new CallFrame(KINDS.get(kind), content);
   }
 
   public byte[] encode() {
-    return ByteBuffer.allocate(HEAD_BYTES + content.length).put((byte) kind.ordinal()).putInt(content.length).put(content).array();
+    return ByteBuffer.allocate(HEAD_BYTES + content.length).put((byte) KINDS.indexOf(kind)).putInt(content.length).put(content)
+        .array();
   }
 }

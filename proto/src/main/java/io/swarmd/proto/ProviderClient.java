@@ -31,8 +31,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * The HTTP of a login, for managers, the live page and {@code swarmctl}: by https only, without redirects, and with limits on time
- * and size (teams sheet, 5.1). Its exceptions have messages for users.
+ * The HTTP of a login, for managers, the live page and {@code swarmctl}: by https only, without redirects, and with limits on
+ * time and size (teams sheet, 5.1). Its exceptions have messages for users.
  */
 public final class ProviderClient implements AutoCloseable {
 

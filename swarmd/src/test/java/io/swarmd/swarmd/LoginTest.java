@@ -158,8 +158,8 @@ class LoginTest {
     Class<?> pause = swarmctl.loadClass("io.swarmd.swarmctl.command.CommandContext$Pause");
     Constructor<?> context = pause.getEnclosingClass().getConstructors()[0];
     Object program = swarmctl.loadClass("io.swarmd.swarmctl.SwarmctlMain").getMethod("program", pause.getEnclosingClass())
-        .invoke(null, context.newInstance(InputStream.nullInputStream(), new PrintStream(out), new PrintStream(err), environment(),
-            connector(), (Supplier<Instant>) Instant::now, (LongSupplier) System::nanoTime,
+        .invoke(null, context.newInstance(InputStream.nullInputStream(), new PrintStream(out), new PrintStream(err),
+            environment(), connector(), (Supplier<Instant>) Instant::now, (LongSupplier) System::nanoTime,
             Proxy.newProxyInstance(swarmctl, new Class<?>[] {pause}, (self, method, span) -> pauses.add((Duration) span[0]))));
     int code = (int) program.getClass().getMethod("run", String[].class).invoke(program, (Object) command.split(" "));
     return new CommandResult(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));

@@ -98,7 +98,8 @@ public final class LoginService extends LoginGrpc.LoginImplBase {
     UserCA authority = authority(view).orElseGet(
         () -> UserAuthority.create(environment.now()).toBuilder().setProviderDigest(digest.orElseThrow()).build());
     // Signed here, as the store's loop must not compute.
-    IssueUserCertificateResponse issued = UserAuthority.issue(authority, key, withFewGroups(user, rules.message()), environment.now());
+    IssueUserCertificateResponse issued =
+        UserAuthority.issue(authority, key, withFewGroups(user, rules.message()), environment.now());
     return tx -> {
       if (!digest(tx).equals(digest)) {
         throw Refusal.of(Status.ABORTED, "the login provider has just changed: log in again");

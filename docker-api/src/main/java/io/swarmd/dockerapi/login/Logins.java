@@ -63,7 +63,8 @@ public final class Logins extends Handler.Abstract {
       return false;
     }
     if (request.getLength() > MOST_BYTES || request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING)) {
-      return routes.refuse(request, new Failure(413, "a login needs a Content-Length of at most " + MOST_BYTES), response, callback);
+      return routes.refuse(request, new Failure(413, "a login needs a Content-Length of at most " + MOST_BYTES), response,
+          callback);
     }
     return routes.handle(request, response, callback);
   }

@@ -1,2 +1,2 @@
-/** What {@code swarmctl} needs of the Docker API's listeners: logins, and gRPC calls with a user's rights (teams sheet, section 5). */
+/** What {@code swarmctl} needs of the Docker API's listeners: logins, and gRPC calls with a user's rights. */
 package io.swarmd.dockerapi.login;

@@ -31,8 +31,8 @@ import java.util.Queue;
 import java.util.UUID;
 
 /**
- * An OpenID Connect provider on the loopback address, with the device flow and the code flow with PKCE. It shows no form: the user
- * that {@link #user} has set agrees at once.
+ * An OpenID Connect provider on the loopback address, with the device flow and the code flow with PKCE. It shows no form: the
+ * user that {@link #user} has set agrees at once.
  */
 public final class FakeProvider implements AutoCloseable {
 

@@ -34,7 +34,8 @@ public final class Parser {
     List<String> rest = new ArrayList<>(words);
     rest.remove(word);
     if (start.path().isEmpty()) { // before the command, --host is never the command's own flag
-      rest.subList(0, word).replaceAll(flag -> flag.equals("--host") || flag.startsWith("--host=") ? "-H" + flag.substring(6) : flag);
+      rest.subList(0, word).replaceAll(
+          flag -> flag.equals("--host") || flag.startsWith("--host=") ? "-H" + flag.substring(6) : flag);
     }
     return locate(next.get(), rest);
   }
@@ -137,7 +138,7 @@ public final class Parser {
   private static void put(Map<String, List<String>> flags, Flag flag, String typed) {
     String value = flag.isFreeText() ? typed : PastedText.trimmed(typed);
     FlagValues.check(flag, value);
-    flags.computeIfAbsent(flag == Program.HOST ? flag.shorthand() : flag.name(), name -> new ArrayList<>())
+    flags.computeIfAbsent(flag.equals(Program.HOST) ? flag.shorthand() : flag.name(), name -> new ArrayList<>())
         .add(flag.isSwitch() ? String.valueOf(FlagValues.isTrue(value)) : value);
   }
 

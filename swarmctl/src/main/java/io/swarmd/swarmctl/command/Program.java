@@ -42,7 +42,8 @@ public final class Program {
   }
 
   private static String defaultSocket(Function<String, String> environment) {
-    return Optional.ofNullable(environment.apply(SOCKET_VARIABLE)).filter(path -> !path.isEmpty()).orElse(Destination.USUAL_SOCKET);
+    return Optional.ofNullable(environment.apply(SOCKET_VARIABLE)).filter(path -> !path.isEmpty())
+        .orElse(Destination.USUAL_SOCKET);
   }
 
   /** Runs a command line and returns the exit code. */
@@ -91,7 +92,8 @@ public final class Program {
     }
     String value = PastedText.trimmed(
         given.isEmpty() ? defaultSocket(session.environment()) : flags.get(given.getFirst()).getLast());
-    return (given.contains(HOST.shorthand()) ? Destination.HOST : given.contains(CONTEXT.name()) ? Destination.CONTEXT : "") + value;
+    return (given.contains(HOST.shorthand()) ? Destination.HOST : given.contains(CONTEXT.name()) ? Destination.CONTEXT : "")
+        + value;
   }
 
   private static String meant(CommandPath place, String typed) {

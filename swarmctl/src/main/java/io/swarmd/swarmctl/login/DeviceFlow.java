@@ -44,7 +44,7 @@ final class DeviceFlow {
 
   static String idToken(Invocation in, LoginProvider provider) throws IOException {
     if (provider.getDeviceAuthorizationEndpoint().isEmpty()) {
-      throw new CommandException("the provider " + provider.getIssuer() + " does not offer the device flow, which this login needs");
+      throw new CommandException("the provider " + provider.getIssuer() + " does not offer the device flow");
     }
     try (ProviderClient client = new ProviderClient(provider.getCaCertificates())) {
       DeviceFlow flow = new DeviceFlow(in, provider, client);

@@ -79,7 +79,8 @@ public final class LoginCommands {
     }
     if (name.isEmpty()) {
       name = DockerContext.at(host.get(), environment).filter(DockerContext::isLogin).map(DockerContext::name)
-          .orElse(URI.create(host.get()).getHost().replaceAll("[^\\w.-]+", "-").replaceAll("^-|-$", "").replaceAll("^.$", "swarm-$0"));
+          .orElse(URI.create(host.get()).getHost().replaceAll("[^\\w.-]+", "-").replaceAll("^-|-$", "")
+              .replaceAll("^.$", "swarm-$0"));
     }
     if (!name.matches("[a-zA-Z0-9][\\w.+-]+") || name.equals("default")) {
       throw new UsageException("docker does not allow the name \"" + name + "\" for a context: give another with --context");
@@ -151,6 +152,7 @@ public final class LoginCommands {
   private static void logout(Invocation in, DockerContext context) throws IOException {
     boolean hadKey = Files.deleteIfExists(context.certificates().resolve(ApiEndpoint.KEY));
     Files.deleteIfExists(context.certificates().resolve(ApiEndpoint.CERTIFICATE));
-    in.out().println(hadKey ? "Logged out. 'docker context rm " + context.name() + "' removes the context too." : "Not logged in.");
+    in.out().println(hadKey ? "Logged out. 'docker context rm " + context.name() + "' removes the context too."
+        : "Not logged in.");
   }
 }
