@@ -450,6 +450,8 @@ class TeamCallsTest {
     assertThat(connect("alice", port("s2")).end).contains("may not connect to task shop_web.1: team shop may not mount /");
     assertThat(control.streams.received).isEmpty();
 
+    policy.getTeamsBuilder(0).getQuotaBuilder().setMemoryBytes(1 << 30); // the task has no limit
+    apply();
     assertThat(logs("alice", LogSelector.newBuilder().addServiceIds(shop.getId())).end).isEmpty();
     assertThat(connect("alice", port("s1")).end).isEmpty();
     assertThat(control.streams.received).hasSize(2);

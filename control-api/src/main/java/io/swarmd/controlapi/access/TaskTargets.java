@@ -61,7 +61,7 @@ final class TaskTargets {
   /** An admin may have given a team's task more than the team may have, such as a mount of the machine. */
   private void checkInside(Task task) {
     ServiceSpec spec = ServiceSpec.newBuilder().setTask(task.getSpec()).setAnnotations(task.getServiceAnnotations()).build();
-    Team team = visible.teamOf(task).orElseThrow();
+    Team team = visible.teamOf(task).orElseThrow().toBuilder().clearQuota().build(); // a quota keeps nobody out of a task
     MemberRules.refusal(rights.policy().orElseThrow(), team, spec, new StoredObjects(view)).ifPresent(why -> {
       throw Refusal.denied(user, "connect to task " + ObjectNames.of(task) + ": " + why);
     });
