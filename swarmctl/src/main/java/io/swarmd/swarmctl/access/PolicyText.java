@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Writes a policy as {@link PolicyFile} reads it. Compose's writer would double dollar signs, and give each name a line. Pure. */
+/** Writes a policy as {@link PolicyFile} reads it. Compose's writer would double dollar signs. Pure. */
 final class PolicyText {
 
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z/][A-Za-z0-9_./@=-]*");
