@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
 import io.swarmd.api.ControlGrpc;
 import io.swarmd.api.CreateSecretRequest;
 import io.swarmd.api.DispatcherGrpc;
@@ -25,6 +26,9 @@ import io.swarmd.api.v1.AuditReportsGrpc;
 import io.swarmd.api.v1.ReadAuditRequest;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
+import io.swarmd.identity.Role;
+import io.swarmd.identity.tls.NodeIdentity;
+import io.swarmd.identity.transport.NodeChannels;
 import io.swarmd.proto.CallingUser;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,6 +68,14 @@ class AuditedManagerTest {
 
       createSecret(alice, "shop_pw");
       createSecret(erin, "pay_pw");
+      ManagedChannel follower = NodeChannels.toManager(
+          new NodeIdentity(lone.certified("m2", Role.MANAGER, LoneManager.CLUSTER_ID)), lone.address()).build();
+      try {
+        createSecret(follower, "roots");
+        assertThatThrownBy(() -> createSecret(as("alice", follower), "pay_far")).hasMessageStartingWith("PERMISSION_DENIED");
+      } finally {
+        follower.shutdownNow();
+      }
       assertThatThrownBy(() -> createSecret(alice, "pay_key")).hasMessageStartingWith("PERMISSION_DENIED");
 
       assertThat(watch.next().getEventsList()).singleElement().matches(event -> event.getObject().hasSecret());
@@ -71,6 +83,8 @@ class AuditedManagerTest {
       await().untilAsserted(() -> assertThat(read(erin)).last().asString()
           .startsWith("alice 198.51.100.7 refused CreateSecret secret pay_key  user alice may not"));
       assertThat(read(root)).anyMatch(line -> line.startsWith("root control-socket create policy"))
+          .anyMatch(line -> line.matches("root \\S+ create secret roots.*"))
+          .as("a follower reports its own refusals").noneMatch(line -> line.contains("pay_far"))
           .contains("erin 198.51.100.7 create secret pay_pw  data added");
       assertThatThrownBy(() -> read(as("bob", root))).hasMessageStartingWith("PERMISSION_DENIED");
       assertThatThrownBy(() -> AuditReportsGrpc.newBlockingStub(erin).reportEvent(AuditEvent.getDefaultInstance()))

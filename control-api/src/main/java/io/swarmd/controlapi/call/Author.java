@@ -29,13 +29,15 @@ public final class Author {
         AuditEvent.newBuilder().setAction(AuditEvent.Action.CHANGE).setCall(Objects.requireNonNullElse(METHOD.get(call), ""));
     User user = CallingUser.KEY.get(call);
     Caller caller = Caller.KEY.get(call);
+    // A manager passes on the calls of its control socket under its own certificate.
+    boolean atManager = caller != null && caller.isManager() && caller.forwardedBy().isEmpty();
     if (user != null) {
       author.setUser(user);
     } else if (caller != null && !caller.isLocal()) {
-      author.setUser(User.newBuilder().setName("node:" + caller.nodeId()).setWay(User.Way.CERTIFICATE)
+      author.setUser(User.newBuilder().setName(atManager ? "root" : "node:" + caller.nodeId()).setWay(User.Way.CERTIFICATE)
           .setAddress(caller.remoteAddress()));
     }
-    if (caller != null && caller.isLocal()) {
+    if (atManager) {
       author.setNodeId(caller.nodeId());
     }
     return AuditReporter.shortened(author.build());

@@ -16,6 +16,7 @@ import io.swarmd.api.v1.AccessGrpc;
 import io.swarmd.api.v1.AuditEvent;
 import io.swarmd.api.v1.AuditEvent.Action;
 import io.swarmd.api.v1.OpenConnection;
+import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.ToTask;
 import io.swarmd.controlapi.call.Author;
 import io.swarmd.identity.Caller;
@@ -54,7 +55,8 @@ public final class AuditedCalls implements ServerInterceptor {
       return next.startCall(call, headers);
     }
     Context named = Context.current().withValue(Author.METHOD, call.getMethodDescriptor().getBareMethodName());
-    if (Caller.current().forwardedBy().isPresent()) {
+    // Other managers have reported what they pass on. They never pass on connections.
+    if (!Caller.current().isLocal() && !TaskConnectionsGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
       return Contexts.interceptCall(named, call, headers, next);
     }
     Watched<Q, A> watched = new Watched<>(call, named);
