@@ -231,8 +231,8 @@ class WebPageOfManagerTest {
   }
 
   private static void apply(LocalSwarm swarm, FakeProvider provider, String... shop) {
-    AccessGrpc.newBlockingStub(swarm.channel("m1")).applyPolicy(ApplyPolicyRequest.newBuilder().setPolicy(AccessPolicy.newBuilder()
-        .addAdmins("client").setOidc(provider.settings())
+    AccessGrpc.newBlockingStub(swarm.channel("m1")).applyPolicy(ApplyPolicyRequest.newBuilder().setPolicy(
+        AccessPolicy.newBuilder().addAdmins("client").setOidc(provider.settings())
         .addTeams(Team.newBuilder().setName("shop").addStacks("shop").addAllMembers(List.of(shop)))
         .addTeams(Team.newBuilder().setName("pay").addStacks("pay").addMembers("bob@example.org"))).build());
   }

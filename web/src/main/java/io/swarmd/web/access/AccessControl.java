@@ -157,7 +157,8 @@ public final class AccessControl {
 
     private Optional<Refusal> viewingOnly(Request request) {
       return access instanceof Access.Certificate(var mayChange) && !READING.contains(request.getMethod())
-          && !mayChange.test(certificates(request)) ? Refusal.forbidden("your certificate is for viewing only") : Optional.empty();
+          && !mayChange.test(certificates(request))
+          ? Refusal.forbidden("your certificate is for viewing only") : Optional.empty();
     }
 
     private Optional<Refusal> withoutPolicy(Request request) {

@@ -191,7 +191,8 @@ final class ProviderLogin {
   private String redeem(LoginProvider provider, String code, String redirect, Attempt attempt, User stranger) {
     try (ProviderClient client = new ProviderClient(provider.getCaCertificates())) {
       JsonNode answer = JSON.readTree(client.post(provider.getTokenEndpoint(), Map.of("grant_type", "authorization_code",
-          "code", code, "redirect_uri", redirect, "client_id", provider.getClientId(), "code_verifier", attempt.verifier)).body());
+          "code", code, "redirect_uri", redirect, "client_id", provider.getClientId(),
+          "code_verifier", attempt.verifier)).body());
       if (answer.hasNonNull("error")) {
         throw refuse(stranger, 401, "the provider refuses the login: " + error(answer));
       }
