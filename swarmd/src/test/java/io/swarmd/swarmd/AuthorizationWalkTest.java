@@ -354,7 +354,9 @@ class AuthorizationWalkTest {
     assertThat(admitted.get("operator")).allMatch(method -> method.matches(reads + "|(Update|Remove)Node"));
     assertThat(admitted.get("member")).allMatch(method -> method.matches(
         reads + "|(Create|Update|Remove)(Service|Network|Secret|Config|Volume)|RemoveTask|UpdateResource|SubscribeLogs"));
-    assertThat(LeastRole.listed()).noneMatch(method -> method.matches(".*\\.(Backup|KeyRing|Replica|RaftTransport)/.*"));
+    // The live page reads by ReadObjects, which gives users only what they may see (WebPageOfManagerTest).
+    assertThat(LeastRole.listed()).filteredOn(method -> method.matches(".*\\.(Backup|KeyRing|Replica|RaftTransport)/.*"))
+        .containsExactly("swarmd.v1.Replica/ReadObjects");
     assertThat(methods(lone.manager.remoteServices())).extracting(MethodDescriptor::getFullMethodName)
         .containsAll(LeastRole.listed());
   }

@@ -176,7 +176,11 @@ public final class AccessControl {
       User user;
       if (access instanceof Access.Certificate(var isOfUsers)) {
         X509Certificate[] chain = certificates(request);
-        user = RequestUser.ofConnection(request).orElseThrow();
+        Optional<User> named = RequestUser.ofConnection(request);
+        if (named.isEmpty()) {
+          return Refusal.forbidden("a certificate of swarmctl login does not open this page");
+        }
+        user = named.get();
         if (!isOfUsers.test(chain)) {
           user = User.newBuilder().setWay(User.Way.VIEWER_LISTENER).setName(user.getName()).build();
         }

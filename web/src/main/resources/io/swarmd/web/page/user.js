@@ -23,7 +23,7 @@ export function mayChangeNodes() {
   return Boolean(fact('page').changes) && (!connection.user || connection.user.admin || connection.user.operator);
 }
 
-/** Fills the place in the header, and returns the function that updates it. */
+/** Fills the line below the header, and returns the function that updates it. */
 export function userLine(element) {
   const name = make('strong');
   const roles = make('span', {class: 'fine'});
