@@ -14,7 +14,6 @@ import java.util.Objects;
  * A piece of a gRPC call that a user makes through the Docker API (teams sheet, 5.4): one byte for the kind, four for the length,
  * and the content. There is no frame for metadata, so a client cannot name a user.
  */
-@SuppressWarnings("ArrayRecordComponent") // frames are never compared, and messages are too large to copy
 public record CallFrame(Kind kind, byte[] content) {
 
   /** The method's full name follows. */

@@ -31,6 +31,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.UserCA;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.store.Table;
@@ -109,5 +110,12 @@ class RedactionTest {
     assertThat(((Resource) Lines.of(true).shown().apply(stored)).getPayload().getValue()).isEmpty();
     policy.getTokensBuilder(0).clearSha256();
     assertThat(Policy.of((Resource) Lines.of(false).shown().apply(stored)).message()).isEqualTo(policy.build());
+  }
+
+  @Test
+  void noDumpHasTheUsersCa() {
+    Cluster stored = Cluster.newBuilder().setId("c")
+        .setUserCa(UserCA.newBuilder().setKey(ByteString.copyFromUtf8("key"))).build();
+    assertThat(Lines.of(false).shown().apply(stored)).isEqualTo(Cluster.newBuilder().setId("c").build());
   }
 }
