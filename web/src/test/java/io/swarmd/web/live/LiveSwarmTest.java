@@ -3,6 +3,7 @@ package io.swarmd.web.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.OidcProvider;
 import io.swarmd.api.v1.User;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Failure;
@@ -25,7 +26,8 @@ class LiveSwarmTest {
   }
 
   private static Visit visit(String name, AccessPolicy.Builder policy) {
-    return new Visit(User.newBuilder().setWay(User.Way.OIDC).setName(name).build(), Optional.of(new Policy(policy.build())));
+    return new Visit(User.newBuilder().setWay(User.Way.OIDC).setName(name).build(),
+        Optional.of(new Policy(policy.setOidc(OidcProvider.getDefaultInstance()).build())));
   }
 
   @Test
