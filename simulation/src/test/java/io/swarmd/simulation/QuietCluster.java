@@ -29,7 +29,7 @@ final class QuietCluster {
 
   /** Counts of what happened. */
   record Result(int outages, int restarts, int changes, int away, int neverCame, int certificates, int roots, int keyChanges,
-      int starts, long transactions) {}
+      int starts, long transactions, int nodesLeft) {}
 
   private static final int WORKERS = 5;
   private static final int SERVICES = 4;
@@ -210,7 +210,7 @@ final class QuietCluster {
     }
     cluster.violations().throwIfAny();
     return new Result(outages, restarts, changes, away, rules.neverCame(), rules.certificates(), rules.roots(), keyChanges,
-        cluster.ledger().starts(), versions.getFirst());
+        cluster.ledger().starts(), versions.getFirst(), view().all(Table.NODE).size());
   }
 
   private SimulatedManager leader() {

@@ -17,7 +17,9 @@ class QuietClusterTest {
   @Test
   void aMonthPasses() {
     QuietCluster.Result month = pass(30, Duration.ofDays(5));
-    assertThat(month.certificates()).as("certificates issued").isGreaterThan(30);
+    // The workload may remove nodes. Each that stays needs six certificates of five days.
+    assertThat(month.nodesLeft()).isPositive();
+    assertThat(month.certificates()).as("certificates issued").isGreaterThan(6 * month.nodesLeft());
     assertThat(month.keyChanges()).as("changes of the network keys").isGreaterThan(30);
   }
 
@@ -25,7 +27,7 @@ class QuietClusterTest {
   @Tag("soak")
   void aYearPasses() {
     QuietCluster.Result year = pass(365, Duration.ofDays(90));
-    assertThat(year.certificates()).as("certificates issued").isGreaterThan(30);
+    assertThat(year.certificates()).as("certificates issued").isGreaterThan(6 * year.nodesLeft());
     assertThat(year.keyChanges()).as("changes of the network keys").isGreaterThan(600);
   }
 
