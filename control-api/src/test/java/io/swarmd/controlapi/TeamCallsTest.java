@@ -354,7 +354,7 @@ class TeamCallsTest {
         () -> write.apply("alice", new SlotHome(shop.getId(), 1, "m1", "m1").resource(Optional.empty())));
     Resource forgotten = home.forgotten().resource(Optional.empty());
     assertThatThrownBy(() -> write.apply("bob", forgotten)).hasMessageStartingWith("NOT_FOUND");
-    write.apply("alice", forgotten);
+    var _ = write.apply("alice", forgotten);
     assertThat(SlotHome.of(control.store.get(Table.RESOURCE, forgotten.getId()))).contains(home.forgotten());
   }
 
@@ -372,13 +372,13 @@ class TeamCallsTest {
         control.call(stub -> stub.removeNode(RemoveNodeRequest.newBuilder().setNodeId(id).build()));
 
     as("dave");
-    update.apply(NodeSpec.newBuilder().setAvailability(NodeSpec.Availability.DRAIN)
+    var _ = update.apply(NodeSpec.newBuilder().setAvailability(NodeSpec.Availability.DRAIN)
         .setAnnotations(Annotations.newBuilder().putLabels("team", "pay")));
     refused("may not change the role of node", () -> update.apply(NodeSpec.newBuilder().setDesiredRole(NodeRole.MANAGER)));
     refused("more than the availability", () -> update.apply(NodeSpec.newBuilder().setMembership(NodeSpec.Membership.ACCEPTED)));
     refused("may not remove node", () -> remove.apply("m9"));
     assertThat(control.store.get(Table.CLUSTER, "cluster-id").getBlacklistedCertificatesMap()).isEmpty();
-    remove.apply("w1");
+    var _ = remove.apply("w1");
     assertThat(control.store.get(Table.CLUSTER, "cluster-id").getRootCa()).isEqualTo(cluster.getRootCa());
     assertThat(control.store.get(Table.TASK, "p1").getSpec()).isEqualTo(pay.getSpec().getTask());
   }

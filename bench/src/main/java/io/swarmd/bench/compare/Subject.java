@@ -172,7 +172,9 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
       steps.keySet().retainAll(trial.wanted());
       try (Turns turns = trial.startWithTeams(WORKERS)) {
         for (int round = 0; round < trial.size(WARM_UP_ROUNDS); round++) {
-          steps.values().forEach(step -> turns.warmUp(step::applyAsDouble));
+          steps.values().forEach(step -> turns.warmUp(swarm -> {
+            var _ = step.applyAsDouble(swarm);
+          }));
         }
         // Row by row, so that the sides take turns to begin in each.
         steps.forEach((row, step) -> {

@@ -35,7 +35,7 @@ public final class DryRun {
   public void write(Function<Transaction, ?> closure) {
     StateTransaction tx = new StateTransaction(state, environment.now());
     if (rights.admin()) {
-      closure.apply(tx);
+      var _ = closure.apply(tx);
     } else {
       CheckedTransaction.run(closure, tx, user, rights);
     }

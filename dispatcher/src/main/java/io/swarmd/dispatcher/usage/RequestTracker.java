@@ -108,6 +108,6 @@ final class RequestTracker implements RequestCounts {
   /** For people: the requests since the task's page was first read in this trial. */
   Optional<CountedRequests> shown(String taskId) {
     return current(taskId).map(reading -> CountedRequests.newBuilder()
-        .setBad(reading.grown().bad()).setAll(reading.grown().all()).setProblem(reading.problem()).build());
+        .setBad((double) reading.grown().bad()).setAll((double) reading.grown().all()).setProblem(reading.problem()).build());
   }
 }

@@ -38,7 +38,7 @@ final class TeamAdvice {
 
   private static Optional<String> onQuota(Team team, Service service, long nodes, StoreView view) {
     ServiceSpec spec = PresentService.of(service).getSpec();
-    long sets = 1 + (service.getRollout().getNextSet() != 0 ? 1 : 0);
+    long sets = service.getRollout().getNextSet() != 0 ? 2 : 1;
     long tasks = switch (spec.getModeCase()) {
       case REPLICATED -> spec.getReplicated().getReplicas() * sets;
       case REPLICATED_JOB -> Math.min(spec.getReplicatedJob().getMaxConcurrent(), spec.getReplicatedJob().getTotalCompletions());

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Holds and prints the table of docs/scaling.md. */
+@SuppressWarnings("UnnecessaryLambda") // they name the columns of the table
 class ScalingTableTest {
 
   private static final int SEEDS = 20;

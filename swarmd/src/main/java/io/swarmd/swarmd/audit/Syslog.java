@@ -190,7 +190,7 @@ final class Syslog implements AutoCloseable {
     private static final int DGRAM_CLOEXEC = 2 | 0x80000;
     private static final int ADDRESS_BYTES = 110;
 
-    public interface Libc extends Library {
+    interface Libc extends Library {
       int socket(int domain, int type, int protocol) throws LastErrorException;
 
       int connect(int socket, byte[] address, int length) throws LastErrorException;

@@ -37,7 +37,8 @@ public final class EngineApiOptions {
       description = "Who may use that socket beside its owner")
   String group = "";
 
-  @Option(names = "--tlsverify", description = "Ask docker clients and browsers on TCP for a certificate, and prove this node by its own")
+  @Option(names = "--tlsverify",
+      description = "Ask docker clients and browsers on TCP for a certificate, and prove this node by its own")
   boolean tlsVerify;
 
   @Option(names = "--tlscacert", paramLabel = "FILE", description = "Who signs the certificates of docker clients and browsers")

@@ -204,7 +204,7 @@ class AuditLogTest {
     assertThat(base).isEmptyDirectory();
     StoreFixture store = StoreFixture.leading(environment);
     int changes = store.update(tx -> {
-      AuditNote.signed(own -> own.create(Table.CONFIG, Config.newBuilder().setId("a").build()), () -> BY_ALICE).apply(tx);
+      var _ = AuditNote.signed(own -> own.create(Table.CONFIG, Config.newBuilder().setId("a").build()), () -> BY_ALICE).apply(tx);
       return ((StateTransaction) tx).changeCount();
     });
     assertThat(changes).isOne();
