@@ -183,7 +183,8 @@ class TeamQuotasTest {
     change("shop_a", spec -> spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/web:2"));
 
     assertThat(errors("shop_a")).containsExactly(FULL, FULL);
-    assertThat(warnings("shop_a")).singleElement().asString().contains("4 more needed for both sets");
+    assertThat(warnings("shop_a")).satisfiesExactly(quota -> assertThat(quota).contains("4 more needed for both sets"),
+        next -> assertThat(next).startsWith("promote the new version"));
   }
 
   @ParameterizedTest
