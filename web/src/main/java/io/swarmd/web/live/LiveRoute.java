@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.zip.GZIPOutputStream;
 
@@ -33,10 +34,14 @@ public record LiveRoute(LiveSwarm swarm, Visits visits) {
     String after = call.header("Last-Event-ID").orElse(call.text("after"));
     return new Reply.Stream("text/event-stream", packed ? Map.of("Content-Encoding", GZIP) : Map.of(), (out, client) -> {
       OutputStream events = packed ? new GZIPOutputStream(out, BUFFER, true) : out;
+      AtomicBoolean gone = new AtomicBoolean();
       Optional<Visits.OpenStream> opened = visits.open(call);
       if (opened.isPresent()) {
         try (Visits.OpenStream stream = opened.get()) {
-          client.onGone(() -> stream.context().cancel(null));
+          client.onGone(() -> {
+            gone.set(true);
+            stream.context().cancel(null);
+          });
           if (!follow(stream, after, events)) {
             write(events, Optional.empty(), "full", "{\"most\":" + LiveSwarm.MAX_VIEWERS + "}");
             events.close();
@@ -44,8 +49,11 @@ public record LiveRoute(LiveSwarm swarm, Visits visits) {
           }
         }
       }
-      // The policy has changed or the session has ended. The browser's next request finds out what that means.
-      write(events, Optional.empty(), "again", "{}");
+      // The policy has changed or the session has ended. The browser's next request finds out what that means. When this server
+      // stops, the browser keeps what it shows instead.
+      if (!gone.get()) {
+        write(events, Optional.empty(), "again", "{}");
+      }
       events.close();
     });
   }
