@@ -108,6 +108,7 @@ class RegistryImagesTest {
 
   @Test
   @Tag("images-between-nodes-15")
+  @Tag("soak")
   void aTagThatMovedAtTheRegistryUpdatesTheServiceThoughTheManagerHasItFromANode() {
     String image = push("moving:1", "old");
     create("moving", image, "--constraint", "node.hostname==m2");
@@ -142,6 +143,7 @@ class RegistryImagesTest {
   @Test
   @Tag("images-between-nodes-23")
   @Tag("images-between-nodes-24")
+  @Tag("soak")
   void aRenewedLoginServesNewTasksOnAllNodesAndRestartsNone() throws IOException {
     String image = push("secret:1", "one");
     registry.require("ci", "first");

@@ -313,6 +313,7 @@ class PodmanTest {
 
   /** The table says what works with a Docker Engine, with Podman and with neither. */
   @Test
+  @Tag("soak")
   void theManualSaysWhatWorksWhere() throws IOException {
     List<String> nodes = List.of(DOCKER, FOUND, PLAIN);
     List<List<String>> rows = Files.readAllLines(Path.of("../docs/podman.md")).stream().filter(line -> line.startsWith("| "))
