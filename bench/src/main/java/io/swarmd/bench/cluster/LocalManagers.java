@@ -28,9 +28,9 @@ public final class LocalManagers implements Managers {
   private final List<LocalNode> managers = new ArrayList<>();
   private final List<LocalNode> workers = new ArrayList<>();
 
-  private LocalManagers(Path root, String javaOptions) throws IOException {
+  private LocalManagers(Path root, String folder, String javaOptions) throws IOException {
     this.root = root;
-    this.base = root.resolve("target/hollow");
+    this.base = root.resolve("target").resolve(folder);
     this.sockets = Files.createTempDirectory("hollow");
     this.javaOptions = javaOptions;
     delete(base);
@@ -52,8 +52,13 @@ public final class LocalManagers implements Managers {
    * @param javaOptions in addition to the usual ones
    */
   public static LocalManagers start(Path root, int count, String javaOptions) {
+    return startIn("hollow", root, count, javaOptions);
+  }
+
+  /** @param folder below {@code target}; it is emptied, so swarms that run at the same time need one each */
+  public static LocalManagers startIn(String folder, Path root, int count, String javaOptions) {
     try {
-      LocalManagers managers = new LocalManagers(root, javaOptions);
+      LocalManagers managers = new LocalManagers(root, folder, javaOptions);
       try {
         managers.startAll(count);
         return managers;

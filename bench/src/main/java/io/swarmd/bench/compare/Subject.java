@@ -158,8 +158,8 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
   private static final class Teams {
 
     private static final int WORKERS = 100;
-    private static final int WARM_UP_ROUNDS = 4;
-    private static final int TIMES = 5;
+    private static final int WARM_UP_ROUNDS = 2;
+    private static final int TIMES = 3;
 
     private Teams() {}
 

@@ -46,7 +46,8 @@ record Trial(Plan plan, Set<Row> wanted, Results results) {
   Turns startWithTeams(int workers) {
     Turns turns = new Turns(this);
     for (Side side : List.of(Side.SWARMD, Side.NO_POLICY)) {
-      turns.enter(side, () -> Swarm.start(() -> LocalManagers.start(plan.root(), 1)));
+      String folder = side == Side.SWARMD ? "hollow" : "hollow-no-policy";
+      turns.enter(side, () -> Swarm.start(() -> LocalManagers.startIn(folder, plan.root(), 1, "")));
     }
     turns.warmUp(swarm -> swarm.join(size(workers)));
     turns.prepare((side, swarm) -> swarm.useTeams(side == Side.SWARMD));
