@@ -18,10 +18,13 @@ final class PortUse {
 
   /** Throws if another service than {@code ownId} publishes one of the spec's ports. */
   static void check(StoreView snapshot, ServiceSpec spec, String ownId) {
+    if (spec.getEndpoint().getPortsCount() == 0) {
+      return; // a member's view would check the owner of every service
+    }
     PortConflict.withOthers(spec.getEndpoint(), ownId, snapshot.all(Table.SERVICE)).ifPresent(conflict -> {
       throw Refusal.invalidArgument(conflict);
     });
-    List<Service> hidden = spec.getEndpoint().getPortsCount() == 0 ? List.of() : VisibleObjects.hidden(snapshot, Table.SERVICE);
+    List<Service> hidden = VisibleObjects.hidden(snapshot, Table.SERVICE);
     for (PortConfig port : spec.getEndpoint().getPortsList()) {
       if (PortConflict.withOthers(EndpointSpec.newBuilder().addPorts(port).build(), ownId, hidden).isPresent()) {
         throw Refusal.invalidArgument("port '" + port.getPublishedPort() + "' is already in use by another service");
