@@ -21,6 +21,8 @@ import java.util.Set;
 record Container(InspectContainerResponse inspected) {
 
   private static final int OUTPUT_MAX = 256;
+  /** The exit code that Docker gives a container that ran when the machine went down. */
+  private static final int LOST_WITH_MACHINE = 255;
 
   /** The container with this name or id, if it exists. */
   static Optional<Container> find(Engine engine, String name) {
@@ -45,12 +47,17 @@ record Container(InspectContainerResponse inspected) {
 
   /** Whether the container has never run. */
   boolean isNew() {
-    return "created".equals(inspected.getState().getStatus());
+    return "created".equals(inspected.getState().getStatus()) && !wasReset();
+  }
+
+  /** After a restart of the machine, Podman shows the containers that ran as created, with their start time and exit code 0. */
+  private boolean wasReset() {
+    return "created".equals(inspected.getState().getStatus()) && startedAt().filter(Instant.EPOCH::isBefore).isPresent();
   }
 
   /** Podman reports {@code stopped} until it has cleaned up. */
   boolean hasEnded() {
-    return Set.of("exited", "stopped", "dead", "removing").contains(inspected.getState().getStatus());
+    return Set.of("exited", "stopped", "dead", "removing").contains(inspected.getState().getStatus()) || wasReset();
   }
 
   String hostname() {
@@ -111,7 +118,7 @@ record Container(InspectContainerResponse inspected) {
     return ContainerStatus.newBuilder()
         .setContainerId(id())
         .setPid(pid == null ? 0 : pid.intValue())
-        .setExitCode(code == null ? 0 : code.intValue())
+        .setExitCode(wasReset() ? LOST_WITH_MACHINE : code == null ? 0 : code.intValue())
         .build();
   }
 

@@ -1,6 +1,7 @@
 package io.swarmd.agent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.github.dockerjava.api.command.InspectContainerResponse;
@@ -19,5 +20,17 @@ class ContainerTest {
     Container stopped = shown("{'Status':'stopped','ExitCode':3,'Health':{'Status':''}}");
     assertThat(stopped.hasEnded()).isTrue();
     assertThat(stopped.isChecked()).isFalse();
+  }
+
+  @Test
+  void containerThatPodmanResetWithItsMachineHasFailed() throws Exception {
+    Container reset = shown("{'Status':'created','ExitCode':0,'StartedAt':'2026-03-01T10:00:00.5Z'}");
+    assertThat(reset.isNew()).isFalse();
+    assertThat(reset.hasEnded()).isTrue();
+    assertThatThrownBy(reset::requireGoodEnd).hasMessage("task: non-zero exit (255)");
+
+    Container fresh = shown("{'Status':'created','ExitCode':0,'StartedAt':'0001-01-01T00:00:00Z'}");
+    assertThat(fresh.isNew()).isTrue();
+    assertThat(fresh.hasEnded()).isFalse();
   }
 }

@@ -20,9 +20,13 @@ final class Podman {
 
   private static final String SOCKET = "/run/podman/podman.sock";
 
-  /** A machine gets an empty /run whenever it is switched on. There is one hierarchy of control groups, as Podman wants it. */
+  /**
+   * A machine gets an empty /run and /dev/shm, where Podman has its locks, whenever it is switched on. There is one hierarchy of
+   * control groups, as Podman wants it.
+   */
   private static final String SWITCHED_ON = """
       mount -t tmpfs tmpfs /run
+      mount -t tmpfs tmpfs /dev/shm
       mkdir -p /run/netns /run/lock /run/podman
       umount /sys/fs/cgroup/unified 2> /dev/null || true
       """;

@@ -262,6 +262,9 @@ class PodmanTest {
     MachineSwarm.cutPower(swarm.node(LINKED));
     swarm.machines().restorePower(swarm.node(LINKED));
     awaitOther("back", before);
+    // The node itself must see that the container is gone: it may be back before the manager has missed it.
+    await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(swarm.docker("inspect", "--format",
+        "{{.Status.ContainerStatus.ExitCode}}", before.getId())).isEqualTo("255"));
     swarm.awaitAnswer(LINKED, 8084);
   }
 
