@@ -78,9 +78,13 @@ final class LiveUpdates {
     while (!items.isChanged() && !ended) {
       wait();
     }
+    publishChanges();
+    return !ended;
+  }
+
+  private void publishChanges() {
     items.takeChanges().ifPresent(messages::add);
     notifyAll();
-    return !ended;
   }
 
   synchronized void end() {
@@ -106,8 +110,12 @@ final class LiveUpdates {
       wait(left);
     }
     Optional<List<String>> missed = number(position).flatMap(messages::from);
-    return missed.map(changes -> new Part(position(), false, changes))
-        .orElseGet(() -> new Part(position(), true, List.of(items.whole())));
+    if (missed.isPresent()) {
+      return new Part(position(), false, missed.get());
+    }
+    // The whole includes the pending changes, so its position must be after them. Otherwise the browser would get them twice.
+    publishChanges();
+    return new Part(position(), true, List.of(items.whole()));
   }
 
   private String position() {
