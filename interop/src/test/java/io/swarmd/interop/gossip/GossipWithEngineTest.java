@@ -22,8 +22,10 @@ import io.swarmd.gossip.net.GossipMember;
 import io.swarmd.loop.RealEnvironment;
 import io.swarmd.model.address.IpAddress;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -60,7 +62,9 @@ class GossipWithEngineTest implements GossipListener {
 
   @BeforeEach
   void join() throws IOException {
-    gossip = GossipMember.start(new GossipSettings(ip(HERE), ip(HERE)), new RealEnvironment(), this);
+    // A process that another test is starting holds the sockets of the last member for a moment.
+    gossip = await().atMost(PATIENCE).ignoreException(IOException.class).pollDelay(Duration.ZERO)
+        .until(() -> GossipMember.start(new GossipSettings(ip(HERE), ip(HERE)), new RealEnvironment(), this), Objects::nonNull);
     gossip.keys(engine.keys());
     gossip.engines(Set.of(ip(THERE)));
     await().atMost(PATIENCE).untilAsserted(() -> assertThat(members).extracting(Member::address).containsExactly(ip(THERE)));
