@@ -73,9 +73,6 @@ class MovesBetweenEnginesTest implements OtherNodesVolumes {
     folder = Folder.create();
     Map.of("a", List.of("dockerd"), "b", Engine.program()).entrySet().parallelStream().forEach(each -> {
       Machine machine = Machine.start(each.getKey(), folder.path());
-      // For each missing volume, an Engine waits 15 s for plugins whose sockets other tests have left.
-      machine.run("mkdir", "-p", "/run/docker/plugins").orFail();
-      machine.run("mount", "-t", "tmpfs", "tmpfs", "/run/docker/plugins").orFail();
       Engine engine = new Engine(machine, folder.path().resolve(each.getKey()), each.getValue());
       ENGINES.put(each.getKey(), engine);
       EngineImage.importInto(engine);

@@ -26,7 +26,6 @@ abstract class NetworkedEngine extends RealEngine {
   @BeforeAll
   static void ownPlugins() throws IOException {
     Files.createDirectories(plugins());
-    machine.run("mkdir", "-p", "/run/docker/plugins").orFail();
     machine.run("mount", "--bind", plugins().toString(), "/run/docker/plugins").orFail();
     MachineNetworks.prepare(machine);
   }

@@ -23,8 +23,10 @@ public final class Machine implements AutoCloseable {
       hostname "$1"
       ip link set lo up
       mount --bind "$2" /etc/resolv.conf
-      mkdir -p /run/netns
+      mkdir -p /run/netns /run/docker/plugins
       mount -t tmpfs tmpfs /run/netns
+      # For each missing volume, an Engine would wait 15 s for the plugins whose sockets other machines have left.
+      mount -t tmpfs tmpfs /run/docker/plugins
       echo ready
       read end || true
       """;

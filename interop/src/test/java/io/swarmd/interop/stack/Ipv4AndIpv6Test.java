@@ -80,8 +80,6 @@ class Ipv4AndIpv6Test {
     Machine.needPrograms();
     machines = MachineSwarm.start(1, 1);
     Machine machine = machines.client();
-    machine.run("mkdir", "-p", "/run/docker/plugins").orFail();
-    machine.run("mount", "-t", "tmpfs", "tmpfs", "/run/docker/plugins").orFail();
     machine.daemon(machines.folder().resolve("world"), List.of("/usr/bin/python3", "-c", WORLD));
     engine = new Engine(machine, machines.folder().resolve("engine"));
     EngineImage.importInto(engine);
