@@ -67,7 +67,7 @@ public final class LoopRig {
     }
     List<Change<?>> followed = transaction.changes().stream()
         .filter(change -> loop.interest().follows().contains(change.table())).toList();
-    if (!followed.isEmpty()) {
+    if (followed.stream().anyMatch(change -> loop.isWokenBy(change, state))) {
       take(loop.onCommit(new ChangeSet(state.version(), followed, state), now));
     }
   }

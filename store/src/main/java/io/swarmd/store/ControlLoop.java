@@ -22,6 +22,14 @@ public interface ControlLoop {
   }
 
   /**
+   * Whether a change of a followed kind matters to the loop. A change set without such a change does not wake it, and is not passed
+   * to it. Unlike the other methods, this runs on the thread that commits: it must be quick, and read no state of the loop.
+   */
+  default boolean isWokenBy(Change<?> change, StoreView after) {
+    return true;
+  }
+
+  /**
    * Called once, before {@link #start}. A loop that also waits for results from outside the store runs the waker to have {@link
    * #onTimer} called soon. Any thread may run it; it does nothing once the loop has ended.
    */

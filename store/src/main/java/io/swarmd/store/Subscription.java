@@ -14,6 +14,14 @@ public interface Subscription extends AutoCloseable {
     }
 
     /**
+     * Whether a change of a watched kind matters; change sets without such a change are skipped. This runs on the thread that
+     * commits, so it must be quick and use no state of the watcher.
+     */
+    default boolean isWokenBy(Change<?> change, StoreView after) {
+      return true;
+    }
+
+    /**
      * The next committed change set, without changes of other kinds. Change sets with no change of the watched kinds are skipped.
      */
     void onChanges(ChangeSet changes);

@@ -73,6 +73,11 @@ public final class VolumeLoop extends Reconciler<String> {
   }
 
   @Override
+  public boolean isWokenBy(Change<?> change, StoreView after) {
+    return !(change.object() instanceof Task task) || task.getVolumesCount() > 0;
+  }
+
+  @Override
   public void wakeBy(Runnable waker) {
     wake = waker;
   }

@@ -237,12 +237,12 @@ public final class AccessCheck implements ServerInterceptor {
 
     @Override
     public void onChanges(ChangeSet changes) {
-      if (changes.changes().stream().anyMatch(OpenStreams::changesRights)) {
-        onResync(changes.after());
-      }
+      onResync(changes.after());
     }
 
-    private static boolean changesRights(Change<?> change) {
+    /** Whether the change can take rights away. */
+    @Override
+    public boolean isWokenBy(Change<?> change, StoreView state) {
       return change.id().equals(Policy.ID)
           || change instanceof Change.Updated<?>(var _, Service after, Service before)
           && !Stack.of(after.getSpec().getAnnotations()).equals(Stack.of(before.getSpec().getAnnotations()));

@@ -64,8 +64,10 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
   /** Whether the service has tasks of an image whose name ends so. */
   public static boolean runsImage(Service service, String ending) {
     boolean runs = !service.getSpec().hasReplicated() || service.getSpec().getReplicated().getReplicas() > 0;
-    return runs && !ServiceOption.STOPPED.isOn(service.getSpec())
-        && ImageName.of(service.getSpec().getTask().getContainer().getImage()).path().endsWith(ending);
+    String image = service.getSpec().getTask().getContainer().getImage();
+    // Each change of a service asks this, so most names are not parsed.
+    return runs && image.contains(ending.substring(1)) && !ServiceOption.STOPPED.isOn(service.getSpec())
+        && ImageName.of(image).path().endsWith(ending);
   }
 
   /** The schedule of a service; empty if it has none, or one that cannot be read. */

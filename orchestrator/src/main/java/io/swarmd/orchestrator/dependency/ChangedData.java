@@ -71,6 +71,15 @@ public final class ChangedData extends Reconciler<ChangedData.Key> {
   }
 
   @Override
+  public boolean isWokenBy(Change<?> change, StoreView after) {
+    return switch (change.object()) {
+      case Service _ -> !(change instanceof Change.Created<?>);
+      case Task task -> change instanceof Change.Deleted<?> || TaskStates.terminal(task);
+      default -> true;
+    };
+  }
+
+  @Override
   protected void restart(StoreView view, Instant now) {
     Kind.ALL.forEach(kind -> restart(kind, view, now));
   }

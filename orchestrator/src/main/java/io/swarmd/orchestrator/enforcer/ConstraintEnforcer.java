@@ -46,10 +46,15 @@ public final class ConstraintEnforcer extends Reconciler<String> {
   }
 
   @Override
+  public boolean isWokenBy(Change<?> change, StoreView after) {
+    return change.object() instanceof Node || Teams.changesPolicy(change) || Teams.changesOwner(change, after);
+  }
+
+  @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
     if (change.object() instanceof Node) {
       look(change.id());
-    } else if (Teams.changesPolicy(change) || Teams.changesOwner(change, after)) {
+    } else if (isWokenBy(change, after)) {
       after.all(Table.NODE).forEach(node -> look(node.getId()));
     }
   }

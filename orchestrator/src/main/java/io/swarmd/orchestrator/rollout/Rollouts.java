@@ -84,6 +84,15 @@ public final class Rollouts extends Reconciler<String> {
   }
 
   @Override
+  public boolean isWokenBy(Change<?> change, StoreView after) {
+    return switch (change.object()) {
+      case Service _ -> change.wasOrIs(Service.class, SlotVersions::differ);
+      case Task task -> after.get(Table.SERVICE, task.getServiceId()).filter(SlotVersions::differ).isPresent();
+      default -> true;
+    };
+  }
+
+  @Override
   protected void restart(StoreView view, Instant now) {
     watches.clear();
     view.all(Table.SERVICE).forEach(this::take);

@@ -19,6 +19,7 @@ import io.swarmd.model.schedule.PresentService;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.SpecChange;
+import io.swarmd.orchestrator.schedule.CommunityHelper;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
@@ -31,12 +32,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Sets the count of services that are scaled by load (orchestration sheet, 22.4). That is no update: nothing else of the service
@@ -51,9 +49,8 @@ public final class Scaler extends Reconciler<String> {
 
   private final TaskUse use;
   private final Map<String, Watched> watched = new HashMap<>();
-  /** The services that run the helper docker-swarm-autoscaler, and those that have its labels. */
-  private final Set<String> helpers = new HashSet<>();
-  private final Set<String> helped = new TreeSet<>();
+  private final CommunityHelper autoscaler =
+      new CommunityHelper(Scaling::runsHelper, service -> Scaling.isOfHelper(service.getSpec().getAnnotations()));
 
   /** What this leader knows of a service that is awake. */
   private static final class Watched {
@@ -81,34 +78,27 @@ public final class Scaler extends Reconciler<String> {
   }
 
   @Override
+  public boolean isWokenBy(Change<?> change, StoreView after) {
+    return isScaled(change) || autoscaler.isChangedBy(change);
+  }
+
+  @Override
   protected void restart(StoreView view, Instant now) {
     watched.clear();
-    helpers.clear();
-    helped.clear();
+    autoscaler.clear();
     super.restart(view, now);
   }
 
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
-    Service service = (Service) change.object();
-    boolean exists = !(change instanceof Change.Deleted<?>);
-    boolean helperRan = !helpers.isEmpty();
-    note(helpers, service.getId(), exists && Scaling.runsHelper(service));
-    note(helped, service.getId(), exists && Scaling.isOfHelper(service.getSpec().getAnnotations()));
-    if (helperRan == helpers.isEmpty()) {
-      helped.forEach(this::look);
-    }
-    if (watched.containsKey(service.getId()) || Scaling.isSet(service.getSpec().getAnnotations())) {
-      look(service.getId());
+    autoscaler.take(change).forEach(this::look);
+    if (isScaled(change)) {
+      look(change.id());
     }
   }
 
-  private static void note(Set<String> ids, String id, boolean belongs) {
-    if (belongs) {
-      ids.add(id);
-    } else {
-      ids.remove(id);
-    }
+  private static boolean isScaled(Change<?> change) {
+    return change.wasOrIs(Service.class, service -> Scaling.isSet(service.getSpec().getAnnotations()));
   }
 
   @Override
@@ -120,7 +110,7 @@ public final class Scaler extends Reconciler<String> {
       return;
     }
     Service service = stored.orElseThrow();
-    boolean left = scaling.get().ofHelper() && !helpers.isEmpty();
+    boolean left = scaling.get().ofHelper() && autoscaler.runs();
     if (left != (service.getScaling().getReason() == Reason.LEFT_TO_HELPER)) {
       watched.remove(serviceId);
       store(service.toBuilder()

@@ -31,13 +31,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
@@ -67,9 +64,7 @@ public final class ExecJobs extends Reconciler<String> {
   private final Map<String, List<Run>> claimed = new HashMap<>();
   private final Map<String, List<Run>> running = new HashMap<>();
   private final Map<String, List<Ended>> ended = new HashMap<>();
-  /** The services that run ofelia, and those that have its labels. */
-  private final Set<String> helpers = new HashSet<>();
-  private final Set<String> labelled = new TreeSet<>();
+  private final CommunityHelper ofelia = new CommunityHelper(ExecJob::runsHelper, ExecJobs::hasJobs);
   private Runnable wake = () -> { };
 
   public ExecJobs(TaskCommands commands) {
@@ -87,6 +82,11 @@ public final class ExecJobs extends Reconciler<String> {
   }
 
   @Override
+  public boolean isWokenBy(Change<?> change, StoreView after) {
+    return ofelia.isChangedBy(change);
+  }
+
+  @Override
   public void wakeBy(Runnable waker) {
     wake = waker;
   }
@@ -95,8 +95,7 @@ public final class ExecJobs extends Reconciler<String> {
   @Override
   protected void restart(StoreView view, Instant now) {
     claimed.clear();
-    helpers.clear();
-    labelled.clear();
+    ofelia.clear();
     super.restart(view, now);
     view.find(Index.RESOURCE_BY_KIND, Index.kindKey(ExecRuns.EXTENSION.getAnnotations().getName()))
         .forEach(stored -> ExecRuns.serviceId(stored).ifPresent(this::look));
@@ -105,18 +104,14 @@ public final class ExecJobs extends Reconciler<String> {
 
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
-    Service service = (Service) change.object();
-    boolean exists = !(change instanceof Change.Deleted<?>);
-    boolean helperRan = !helpers.isEmpty();
-    boolean wasLabelled = labelled.contains(service.getId());
-    Schedules.note(helpers, service.getId(), exists && ExecJob.runsHelper(service));
-    Schedules.note(labelled, service.getId(), exists && ExecJob.isEnabled(service.getSpec()));
-    if (helperRan == helpers.isEmpty()) {
-      labelled.forEach(this::look);
+    ofelia.take(change).forEach(this::look);
+    if (change.wasOrIs(Service.class, ExecJobs::hasJobs)) {
+      look(change.id());
     }
-    if (wasLabelled || labelled.contains(service.getId())) {
-      look(service.getId());
-    }
+  }
+
+  private static boolean hasJobs(Service service) {
+    return ExecJob.isEnabled(service.getSpec());
   }
 
   @Override
@@ -169,7 +164,7 @@ public final class ExecJobs extends Reconciler<String> {
   }
 
   private ScheduledCommand planned(Service service, ExecJob job, ScheduledCommand.Builder command, StoreView view, Instant now) {
-    if (!helpers.isEmpty()) {
+    if (ofelia.runs()) {
       return command.setTimes(PlannedTimes.LEFT_TO_HELPER).build();
     }
     if (PresentService.isStopped(service.getSpec())) {

@@ -15,9 +15,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.control.Reconciler;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Starts services at the times of their schedules, and says in their update status when they run next or that they are stopped.
@@ -25,9 +23,8 @@ import java.util.Set;
  */
 public final class Schedules extends Reconciler<String> {
 
-  /** The services that run the helper swarm-cronjob, and those that have its labels. */
-  private final Set<String> helpers = new HashSet<>();
-  private final Set<String> helped = new HashSet<>();
+  private final CommunityHelper cronjob =
+      new CommunityHelper(Schedule::runsHelper, service -> Schedule.isOfHelper(service.getSpec().getAnnotations()));
 
   @Override
   public String name() {
@@ -40,40 +37,33 @@ public final class Schedules extends Reconciler<String> {
   }
 
   @Override
+  public boolean isWokenBy(Change<?> change, StoreView after) {
+    return isScheduledOrStopped((Service) change.object()) || cronjob.isChangedBy(change);
+  }
+
+  @Override
   protected void restart(StoreView view, Instant now) {
-    helpers.clear();
-    helped.clear();
+    cronjob.clear();
     super.restart(view, now);
   }
 
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
-    Service service = (Service) change.object();
-    boolean exists = !(change instanceof Change.Deleted<?>);
-    boolean helperRan = !helpers.isEmpty();
-    note(helpers, service.getId(), exists && Schedule.runsHelper(service));
-    note(helped, service.getId(), exists && Schedule.isOfHelper(service.getSpec().getAnnotations()));
-    if (helperRan == helpers.isEmpty()) {
-      helped.stream().sorted().forEach(this::look);
-    }
-    if (service.hasScheduledRuns() || Schedule.isSet(service.getSpec().getAnnotations())
-        || PresentService.isStopped(service.getSpec())) {
-      look(service.getId());
+    cronjob.take(change).forEach(this::look);
+    if (isScheduledOrStopped((Service) change.object())) {
+      look(change.id());
     }
   }
 
-  static void note(Set<String> ids, String id, boolean belongs) {
-    if (belongs) {
-      ids.add(id);
-    } else {
-      ids.remove(id);
-    }
+  private static boolean isScheduledOrStopped(Service service) {
+    return service.hasScheduledRuns() || Schedule.isSet(service.getSpec().getAnnotations())
+        || PresentService.isStopped(service.getSpec());
   }
 
   @Override
   protected void reconcile(String serviceId, StoreView view, Instant now) {
     view.get(Table.SERVICE, serviceId).ifPresent(service -> {
-      SchedulePlan plan = SchedulePlan.of(service, isRunning(service, view), !helpers.isEmpty(), now);
+      SchedulePlan plan = SchedulePlan.of(service, isRunning(service, view), cronjob.runs(), now);
       if (!plan.service().equals(service)) {
         write(serviceId, Unit.of(serviceId, new Unit.Update<>(Table.SERVICE, plan.service())));
       }

@@ -15,6 +15,7 @@ import io.swarmd.store.Unit;
 import io.swarmd.store.control.Reconciler;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,20 @@ public final class StartGate extends Reconciler<String> {
   @Override
   public Interest interest() {
     return Interest.in(Table.SERVICE, Table.TASK, Table.NODE).lookingUp(Table.RESOURCE);
+  }
+
+  @Override
+  public boolean isWokenBy(Change<?> change, StoreView after) {
+    return switch (change.object()) {
+      case Service service -> change.wasOrIs(Service.class, Service::getWaitsForOthers)
+          || !dependents(service.getSpec().getAnnotations().getName(), after).isEmpty();
+      case Task task -> task.getWaitsForOthers() || !dependents(task.getServiceAnnotations().getName(), after).isEmpty();
+      default -> true;
+    };
+  }
+
+  private static Collection<Service> dependents(String name, StoreView view) {
+    return view.find(Index.SERVICE_BY_START_ORDER, Index.nameKey(name));
   }
 
   @Override
@@ -86,7 +101,7 @@ public final class StartGate extends Reconciler<String> {
   }
 
   private void lookAtDependents(String name, StoreView view, Instant now) {
-    view.find(Index.SERVICE_BY_START_ORDER, Index.nameKey(name)).stream().map(Service::getId).filter(waiting::containsKey)
+    dependents(name, view).stream().map(Service::getId).filter(waiting::containsKey)
         .forEach(id -> lookAt(id, now.plus(PAUSE)));
   }
 

@@ -47,6 +47,20 @@ public final class SlotHomes extends Reconciler<Slot> {
   }
 
   @Override
+  public boolean isWokenBy(Change<?> change, StoreView after) {
+    return switch (change.object()) {
+      case Task task -> isOfStickySlot(task, after);
+      case Service service -> changesLabel(service, change);
+      case Resource resource -> resource.getKind().equals(SlotHome.KIND);
+      default -> true;
+    };
+  }
+
+  private static boolean isOfStickySlot(Task task, StoreView view) {
+    return !task.getCopyFromNodeId().isEmpty() || Sticky.isOn(view.get(Table.SERVICE, task.getServiceId()));
+  }
+
+  @Override
   protected void restart(StoreView view, Instant now) {
     moving.clear();
     super.restart(view, now);
@@ -55,8 +69,7 @@ public final class SlotHomes extends Reconciler<Slot> {
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
     switch (change.object()) {
-      case Task task when !task.getCopyFromNodeId().isEmpty()
-          || Sticky.isOn(after.get(Table.SERVICE, task.getServiceId())) -> look(Slot.of(task));
+      case Task task when isOfStickySlot(task, after) -> look(Slot.of(task));
       case Service service when changesLabel(service, change) -> {
         after.find(Index.TASK_BY_SERVICE, service.getId()).forEach(task -> look(Slot.of(task)));
         StickyPlan.homes(service.getId(), after).forEach(this::lookAtSlot);

@@ -67,7 +67,8 @@ class SchedulesTest {
       return all(loop -> {
         ChangeSet followed = new ChangeSet(committed.version(), committed.changes().stream()
             .filter(change -> loop.interest().follows().contains(change.table())).toList(), committed.after());
-        return followed.changes().isEmpty() ? List.of() : loop.onCommit(followed, now);
+        return followed.changes().stream().anyMatch(change -> loop.isWokenBy(change, committed.after()))
+            ? loop.onCommit(followed, now) : List.of();
       });
     }
 

@@ -5,6 +5,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.Timer;
+import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.ControlLoop;
 import io.swarmd.store.Outcome;
@@ -186,6 +187,11 @@ public final class ControlLoopRunner implements AutoCloseable {
     @Override
     public Collection<Table<?>> kinds() {
       return interest.interest().follows();
+    }
+
+    @Override
+    public boolean isWokenBy(Change<?> change, StoreView after) {
+      return control.isWokenBy(change, after);
     }
 
     @Override

@@ -1,15 +1,20 @@
 package io.swarmd.store.watch;
 
 import io.swarmd.loop.EventLoop;
+import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Subscription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The queue of one watcher. The feed's lock guards the queue; the watcher is called on its loop only. */
 final class FeedSubscription implements Subscription {
+
+  private static final Logger log = LoggerFactory.getLogger(FeedSubscription.class);
 
   private final Feed feed;
   private final StoreView start;
@@ -61,12 +66,27 @@ final class FeedSubscription implements Subscription {
     boolean waking = false;
     StoreView state = before;
     for (Feed.Published next : published) {
-      if (next.kinds().meet(kinds)) {
+      if (next.kinds().meet(kinds) && wakes(next.set())) {
         waking |= take(state, next.set());
       }
       state = next.set().after();
     }
     return waking;
+  }
+
+  /** A watcher's mistake must not stop the store. The watcher gets the changes then. */
+  private boolean wakes(ChangeSet set) {
+    try {
+      for (Change<?> change : set.changes()) {
+        if (kinds.has(change.table()) && watcher.isWokenBy(change, set.after())) {
+          return true;
+        }
+      }
+      return false;
+    } catch (RuntimeException mistake) {
+      log.error("a watcher failed to say whether changes matter to it", mistake);
+      return true;
+    }
   }
 
   private boolean take(StoreView before, ChangeSet set) {
@@ -83,7 +103,7 @@ final class FeedSubscription implements Subscription {
 
   /** Queues past changes, whatever their size, as the history holds them anyway. Returns the same as {@link #offer}. */
   boolean replay(List<ChangeSet> past) {
-    past.stream().filter(set -> Kinds.in(set).meet(kinds)).forEach(queue::add);
+    past.stream().filter(set -> Kinds.in(set).meet(kinds) && wakes(set)).forEach(queue::add);
     return !queue.isEmpty() && schedule(start);
   }
 

@@ -29,6 +29,10 @@ record Kinds(int bits) {
     return 1 << table.number();
   }
 
+  boolean has(Table<?> table) {
+    return (bits & bit(table)) != 0;
+  }
+
   boolean meet(Kinds others) {
     return (bits & others.bits) != 0;
   }
@@ -40,6 +44,6 @@ record Kinds(int bits) {
   /** The change set without changes of other kinds. */
   ChangeSet of(ChangeSet changes) {
     return contain(in(changes)) ? changes : new ChangeSet(changes.version(),
-        changes.changes().stream().filter(change -> (bits & bit(change.table())) != 0).toList(), changes.after());
+        changes.changes().stream().filter(change -> has(change.table())).toList(), changes.after());
   }
 }

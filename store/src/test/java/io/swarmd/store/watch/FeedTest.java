@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -94,6 +95,45 @@ class FeedTest {
     });
     environment.runDue();
     assertThat(events).containsExactly("asked for 1", "set 1");
+  }
+
+  private Subscription.Watcher wokenBy(Predicate<Change<?>> matters) {
+    return new Subscription.Watcher() {
+      @Override
+      public boolean isWokenBy(Change<?> change, StoreView after) {
+        return matters.test(change);
+      }
+
+      @Override
+      public void onChanges(ChangeSet changes) {
+        watcher.onChanges(changes);
+      }
+
+      @Override
+      public void onResync(StoreView view) {
+        watcher.onResync(view);
+      }
+    };
+  }
+
+  @Test
+  void changesThatDoNotMatterNeitherWakeAWatcherNorFillItsQueue() {
+    Subscription watch = feed.watch(loop, wokenBy(change -> change.id().equals("s2")));
+    publish(BOUND + 5);
+    feed.watchFrom(0, loop, wokenBy(change -> change.id().equals("s4"))).orElseThrow();
+    environment.runDue();
+    assertThat(events).containsExactly("set 3", "set 5");
+    assertThat(watch.view().version()).isEqualTo(BOUND + 5);
+  }
+
+  @Test
+  void aWatcherThatFailsToChooseGetsTheChanges() {
+    feed.watch(loop, wokenBy(change -> {
+      throw new IllegalStateException("a mistake");
+    }));
+    publish(1);
+    environment.runDue();
+    assertThat(events).containsExactly("set 1");
   }
 
   @Test
