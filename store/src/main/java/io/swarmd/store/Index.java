@@ -5,6 +5,7 @@ import io.swarmd.api.Config;
 import io.swarmd.api.ConfigReference;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.NetworkAttachmentConfig;
+import io.swarmd.api.PortConfig;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
 import io.swarmd.api.SecretReference;
@@ -67,6 +68,8 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   /** By the services that have to be ready before it starts. Keys are made by {@link #nameKey}. */
   public static final Index<Service> SERVICE_BY_START_ORDER = new Index<>(Table.SERVICE, "start order",
       s -> keys(StartOrder.of(s.getSpec().getAnnotations()), other -> nameKey(other.name(s.getSpec().getAnnotations()))));
+  /** By the ports that it asks for or was given, of any protocol. Keys are made by {@link #portKeys}. */
+  public static final Index<Service> SERVICE_BY_PORT = new Index<>(Table.SERVICE, "port", Index::ports);
   public static final Index<Volume> VOLUME_BY_SECRET = new Index<>(Table.VOLUME, "secret",
       v -> keys(v.getSpec().getSecretsList(), VolumeSecret::getSecret));
   /** Former secrets by the name they had; see {@link Table#isFormer}. Keys are made by {@link #nameKey}. */
@@ -85,7 +88,7 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   public static final List<Index<?>> ALL = List.of(TASK_BY_SERVICE, TASK_BY_NODE, TASK_BY_SLOT, TASK_BY_NETWORK,
       TASK_BY_SECRET, TASK_BY_CONFIG, TASK_BY_VOLUME, SERVICE_BY_NETWORK, SERVICE_BY_SECRET, SERVICE_BY_CONFIG,
       SERVICE_BY_DEPENDENCY, SERVICE_BY_START_ORDER, RESOURCE_BY_KIND, VOLUME_BY_NODE, VOLUME_BY_SECRET, FORMER_SECRET, FORMER_CONFIG,
-      SECRET_BY_REGISTRY);
+      SECRET_BY_REGISTRY, SERVICE_BY_PORT);
 
   /**
    * The key of a slot in {@link #TASK_BY_SLOT}: service and node, or service and slot number for slots that are not tied to a
@@ -113,6 +116,17 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   /** The key of a name in the indexes that have names; they are compared without case. */
   public static String nameKey(String name) {
     return name.toLowerCase(Locale.ROOT);
+  }
+
+  /** The keys of published ports in {@link #SERVICE_BY_PORT}. */
+  public static List<String> portKeys(List<PortConfig> ports) {
+    return ports.stream().map(PortConfig::getPublishedPort).filter(port -> port != 0).distinct().map(String::valueOf).toList();
+  }
+
+  private static List<String> ports(Service service) {
+    List<PortConfig> asked = service.getSpec().getEndpoint().getPortsList();
+    List<PortConfig> given = service.getEndpoint().getPortsList();
+    return asked.isEmpty() && given.isEmpty() ? List.of() : portKeys(Stream.concat(asked.stream(), given.stream()).toList());
   }
 
   private static List<String> unlessEmpty(String key) {

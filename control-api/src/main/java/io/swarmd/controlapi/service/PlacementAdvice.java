@@ -2,7 +2,6 @@ package io.swarmd.controlapi.service;
 
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.constraint.UnknownLabels;
-import io.swarmd.model.service.ServiceOption;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.List;
@@ -17,9 +16,6 @@ final class PlacementAdvice {
   private PlacementAdvice() {}
 
   static void log(StoreView view, ServiceSpec spec) {
-    if (!ServiceOption.WARN_OF_UNKNOWN_LABELS.isOn(spec)) {
-      return; // a member's view would redact every node
-    }
     List<String> warnings = UnknownLabels.warnings(spec, view.all(Table.NODE));
     if (!warnings.isEmpty()) {
       log.warn("service {}: {}", spec.getAnnotations().getName(), String.join("; ", warnings));

@@ -27,9 +27,12 @@ import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import java.util.AbstractCollection;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A state as one caller sees it (teams sheet, 2.2): hidden objects are not there, and those of others come without their
@@ -51,9 +54,9 @@ public final class VisibleObjects implements StoreView {
   }
 
   /** What a view leaves out, for rules that compare with all objects. Their answers must not name these. */
-  public static <T extends Message> List<T> hidden(StoreView view, Table<T> table) {
+  public static <T extends Message> List<T> hidden(StoreView view, Index<T> index, String key) {
     return view instanceof VisibleObjects visible
-        ? visible.state.all(table).stream().filter(object -> !visible.sees(object)).toList() : List.of();
+        ? visible.state.find(index, key).stream().filter(object -> !visible.sees(object)).toList() : List.of();
   }
 
   /** The name and labels that say whose an object is. Tasks and resources follow their service. */
@@ -154,8 +157,34 @@ public final class VisibleObjects implements StoreView {
     }
   }
 
+  /** Lazy, like the store's own collections: objects are checked and redacted only as far as the caller reads. */
   private <T extends Message> Collection<T> allShown(Collection<T> objects) {
-    return objects.stream().map(this::shown).flatMap(Optional::stream).toList();
+    return new AbstractCollection<>() {
+      @Override
+      public Stream<T> stream() {
+        return objects.stream().map(VisibleObjects.this::shown).filter(Optional::isPresent).map(Optional::get);
+      }
+
+      @Override
+      public Iterator<T> iterator() {
+        return stream().iterator();
+      }
+
+      @Override
+      public Object[] toArray() {
+        return stream().toArray();
+      }
+
+      @Override
+      public boolean isEmpty() {
+        return objects.stream().noneMatch(VisibleObjects.this::sees);
+      }
+
+      @Override
+      public int size() {
+        return (int) objects.stream().filter(VisibleObjects.this::sees).count();
+      }
+    };
   }
 
   @Override
