@@ -1,12 +1,14 @@
 package io.swarmd.bench.compare;
 
 import io.swarmd.identity.boringssl.BoringSsl;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -39,6 +41,10 @@ public final class Compare implements Callable<Integer> {
 
   @Option(names = "--teams", description = "Measure a member's calls under a policy of 20 teams beside a manager without one")
   private boolean teams;
+
+  @Option(names = "--beside", paramLabel = "DIR",
+      description = "Measure managers of another built checkout, such as the last release, in place of Docker Engines")
+  private Path release;
 
   @Option(names = "--rounds", paramLabel = "N", defaultValue = "1",
       description = "Measure everything N times, on new managers each time")
@@ -90,17 +96,21 @@ public final class Compare implements Callable<Integer> {
       System.err.println("compare: --rounds takes a number from 1 on, --engines-failovers one from 0 on");
       return CommandLine.ExitCode.USAGE;
     }
+    if (release != null && !Files.isExecutable(release.resolve("bin/swarmd"))) {
+      System.err.println("compare: --beside takes a checkout of swarmd, and " + release + " has no bin/swarmd");
+      return CommandLine.ExitCode.USAGE;
+    }
     if (teams) {
       Arrays.stream(Row.values()).filter(Row::ofTeams).forEach(only::add);
     }
     Set<Row> wanted = wanted(only, million);
     Results results = new Results();
-    Plan plan = new Plan(Path.of(System.getProperty("swarmd.root", ".")), withEngines(), engineFailovers,
-        tried ? TRIED_DIVISOR : 1);
+    Plan plan = new Plan(Path.of(System.getProperty("swarmd.root", ".")), release == null && withEngines(), engineFailovers,
+        tried ? TRIED_DIVISOR : 1, Optional.ofNullable(release).map(Path::toAbsolutePath));
     for (int round = 0; round < rounds; round++) {
       measure(plan, wanted, results);
     }
-    print(wanted.stream().map(results::line).toList());
+    print(wanted.stream().map(row -> results.line(row, plan.other(row))).toList());
     return results.anyFailed() ? CommandLine.ExitCode.SOFTWARE : CommandLine.ExitCode.OK;
   }
 
@@ -178,28 +188,28 @@ public final class Compare implements Callable<Integer> {
 
     private static final int REASON_LENGTH = 120;
     private static final String HEAD = """
-        | | swarmd | Docker Engine | Times as fast | Goal | Cores other programs used |
+        | | %s | %s | Times as fast | Goal | Cores other programs used |
         |---|---|---|---|---|---|
         """;
 
     private MarkdownTable() {}
 
     static String render(List<Line> lines) {
-      String head = lines.stream().anyMatch(line -> line.row().ofTeams())
-          ? HEAD.replace("swarmd | Docker Engine", "20 teams, as a member | No policy") : HEAD;
+      Line first = lines.getFirst();
+      String head = HEAD.formatted(first.row().ofTeams() ? "20 teams, as a member" : Side.SWARMD.title, first.other().title);
       return lines.stream().map(MarkdownTable::render).collect(Collectors.joining("\n", head, ""));
     }
 
     private static String render(Line line) {
-      boolean ofRatio = line.row().goal instanceof Goal.TimesAsFast;
+      boolean ofRatio = line.goal() instanceof Goal.TimesAsFast;
       String ours = side(line, Side.SWARMD);
       String ratio = ofRatio && line.timesAsFast().isPresent()
           ? String.format(Locale.ROOT, "%.2f x", line.timesAsFast().getAsDouble()) : "";
       return Stream.of(line.row().what,
               line.missed() && !ofRatio ? bold(ours) : ours,
-              side(line, line.row().other()),
+              side(line, line.other()),
               line.missed() && ofRatio ? bold(ratio) : ratio,
-              line.row().goal.text(line.row().unit),
+              line.goal().text(line.row().unit),
               line.figures().isEmpty() ? "" : String.format(Locale.ROOT, "%.2f", line.otherCores()))
           .collect(Collectors.joining(" | ", "| ", " |"));
     }

@@ -8,11 +8,12 @@ import java.util.OptionalDouble;
 /**
  * A row with its measurements.
  *
+ * @param other what {@link Side#SWARMD} is compared with
  * @param figures in the order of measurement
  * @param failures why figures of a side are missing
  * @param otherCores CPU cores that other programs used meanwhile
  */
-record Line(Row row, Map<Side, List<Double>> figures, Map<Side, String> failures, double otherCores) {
+record Line(Row row, Side other, Map<Side, List<Double>> figures, Map<Side, String> failures, double otherCores) {
 
   OptionalDouble median(Side side) {
     List<Double> measured = figures.getOrDefault(side, List.of());
@@ -23,12 +24,17 @@ record Line(Row row, Map<Side, List<Double>> figures, Map<Side, String> failures
   /** How many times as fast as the other side, by the medians; empty unless both sides have figures. */
   OptionalDouble timesAsFast() {
     OptionalDouble ours = median(Side.SWARMD);
-    OptionalDouble theirs = median(row.other());
+    OptionalDouble theirs = median(other);
     return ours.isPresent() && theirs.isPresent()
         ? row.unit.timesAsFast(ours.getAsDouble(), theirs.getAsDouble()) : OptionalDouble.empty();
   }
 
+  /** Beside another checkout the goal is to be as fast, but for what runs differ by. */
+  Goal goal() {
+    return other == Side.RELEASE && row.goal instanceof Goal.TimesAsFast ? Goal.timesAsFast(0.9) : row.goal;
+  }
+
   boolean missed() {
-    return row.goal.missedBy(median(Side.SWARMD), timesAsFast());
+    return goal().missedBy(median(Side.SWARMD), timesAsFast());
   }
 }

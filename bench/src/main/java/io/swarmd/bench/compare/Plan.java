@@ -1,6 +1,7 @@
 package io.swarmd.bench.compare;
 
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * The settings of the measurements.
@@ -8,5 +9,12 @@ import java.nio.file.Path;
  * @param root the project directory
  * @param engineFailovers how often the Engines lose their leader; each failover takes 10 to 20 s
  * @param divisor reduces the number of calls, tasks and workers for a trial run; 1 for valid figures
+ * @param release another built checkout, whose managers are measured in place of Engines
  */
-record Plan(Path root, boolean withEngines, int engineFailovers, int divisor) {}
+record Plan(Path root, boolean withEngines, int engineFailovers, int divisor, Optional<Path> release) {
+
+  /** What {@link Side#SWARMD} is compared with. */
+  Side other(Row row) {
+    return row.ofTeams() ? Side.NO_POLICY : release.isPresent() ? Side.RELEASE : Side.ENGINE;
+  }
+}

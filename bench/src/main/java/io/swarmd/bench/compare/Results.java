@@ -32,8 +32,8 @@ final class Results {
     return !failures.isEmpty();
   }
 
-  Line line(Row row) {
-    return new Line(row, figures.getOrDefault(row, Map.of()), failures.getOrDefault(row, Map.of()),
+  Line line(Row row, Side other) {
+    return new Line(row, other, figures.getOrDefault(row, Map.of()), failures.getOrDefault(row, Map.of()),
         others.getOrDefault(row, Use.NONE).cores());
   }
 }

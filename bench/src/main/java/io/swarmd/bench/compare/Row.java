@@ -44,11 +44,6 @@ enum Row {
     return compareTo(TEAMS_CALLER) >= 0 && compareTo(TEAMS_LIST) <= 0;
   }
 
-  /** What {@link Side#SWARMD} is compared with. */
-  Side other() {
-    return ofTeams() ? Side.NO_POLICY : Side.ENGINE;
-  }
-
   /** Whether the row takes minutes and is measured only on request. */
   boolean ofMillion() {
     return compareTo(MILLION_UP) >= 0;

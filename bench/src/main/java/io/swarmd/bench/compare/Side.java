@@ -4,8 +4,9 @@ package io.swarmd.bench.compare;
 enum Side {
   SWARMD("swarmd"),
   ENGINE("Docker Engine"),
+  RELEASE("The other checkout"),
   /** In the rows of teams, where {@link #SWARMD} has a policy. */
-  NO_POLICY("swarmd without a policy");
+  NO_POLICY("No policy");
 
   final String title;
 

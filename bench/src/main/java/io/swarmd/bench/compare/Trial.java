@@ -33,6 +33,7 @@ record Trial(Plan plan, Set<Row> wanted, Results results) {
   Turns start(int managers, int workers) {
     Turns turns = new Turns(this);
     turns.enter(Side.SWARMD, () -> Swarm.start(() -> LocalManagers.start(plan.root(), managers)));
+    plan.release().ifPresent(other -> turns.enter(Side.RELEASE, () -> Swarm.start(() -> LocalManagers.start(other, managers))));
     if (plan.withEngines()) {
       turns.enter(Side.ENGINE, () -> Swarm.start(() -> Engines.start(plan.root(), managers)));
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class LineTest {
 
   private static Line line(Row row, List<Double> ours, List<Double> theirs) {
-    return new Line(row, Map.of(Side.SWARMD, ours, Side.ENGINE, theirs), Map.of(), 0);
+    return new Line(row, Side.ENGINE, Map.of(Side.SWARMD, ours, Side.ENGINE, theirs), Map.of(), 0);
   }
 
   @Test
@@ -41,9 +41,19 @@ class LineTest {
 
   @Test
   void withoutEnginesNobodyKnowsWhetherAGoalAgainstThemIsMissed() {
-    Line alone = new Line(Row.CALLERS_16, Map.of(Side.SWARMD, List.of(1.0)), Map.of(), 0);
+    Line alone = new Line(Row.CALLERS_16, Side.ENGINE, Map.of(Side.SWARMD, List.of(1.0)), Map.of(), 0);
 
     assertThat(alone.timesAsFast()).isEmpty();
     assertThat(alone.missed()).isFalse();
+  }
+
+  @Test
+  void besideAnotherCheckoutTheGoalIsToBeAsFast() {
+    assertThat(beside(95).missed()).isFalse();
+    assertThat(beside(85).missed()).isTrue();
+  }
+
+  private static Line beside(double ours) {
+    return new Line(Row.CALLERS_64, Side.RELEASE, Map.of(Side.SWARMD, List.of(ours), Side.RELEASE, List.of(100.0)), Map.of(), 0);
   }
 }

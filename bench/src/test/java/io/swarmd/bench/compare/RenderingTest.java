@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 
 class RenderingTest {
 
-  private static final Line MISSED = new Line(Row.TASKS_10000,
+  private static final Line MISSED = new Line(Row.TASKS_10000, Side.ENGINE,
       Map.of(Side.SWARMD, List.of(2.0, 1.0, 3.0), Side.ENGINE, List.of(4.0)), Map.of(), 0.125);
-  private static final Line FAILED = new Line(Row.START,
+  private static final Line FAILED = new Line(Row.START, Side.ENGINE,
       Map.of(Side.SWARMD, List.of(2.5)), Map.of(Side.ENGINE, "no \"dockerd\"\n| at all"), 0);
 
   @Test

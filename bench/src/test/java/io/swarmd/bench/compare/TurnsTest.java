@@ -6,6 +6,7 @@ import io.swarmd.bench.cluster.BenchFailure;
 import io.swarmd.bench.measure.OtherPrograms.Use;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,7 @@ class TurnsTest {
 
   private final Results results = new Results();
   private final Trial trial =
-      new Trial(new Plan(Path.of("."), true, 3, 20), Set.of(Row.CALLERS_16, Row.CALLERS_64), results);
+      new Trial(new Plan(Path.of("."), true, 3, 20, Optional.empty()), Set.of(Row.CALLERS_16, Row.CALLERS_64), results);
 
   @Test
   void aSideThatDoesNotStartIsReportedAndLeftOut() {
@@ -24,9 +25,9 @@ class TurnsTest {
       turns.measure(Row.CALLERS_16, swarm -> 1);
     }
 
-    assertThat(results.line(Row.CALLERS_16).failures()).isEqualTo(Map.of(Side.ENGINE, "no disk"));
-    assertThat(results.line(Row.CALLERS_64).failures()).isEqualTo(Map.of(Side.ENGINE, "no disk"));
-    assertThat(results.line(Row.CALLERS_16).figures()).isEmpty();
+    assertThat(results.line(Row.CALLERS_16, Side.ENGINE).failures()).isEqualTo(Map.of(Side.ENGINE, "no disk"));
+    assertThat(results.line(Row.CALLERS_64, Side.ENGINE).failures()).isEqualTo(Map.of(Side.ENGINE, "no disk"));
+    assertThat(results.line(Row.CALLERS_16, Side.ENGINE).figures()).isEmpty();
   }
 
   @Test
@@ -35,9 +36,9 @@ class TurnsTest {
 
     trial.failed(Side.SWARMD, Set.of(Row.CALLERS_64), new BenchFailure("gone"));
 
-    assertThat(results.line(Row.CALLERS_16).failures()).isEmpty();
-    assertThat(results.line(Row.CALLERS_64).failures()).containsEntry(Side.SWARMD, "gone");
-    assertThat(results.line(Row.START).figures()).as("a row that was not requested").isEmpty();
+    assertThat(results.line(Row.CALLERS_16, Side.ENGINE).failures()).isEmpty();
+    assertThat(results.line(Row.CALLERS_64, Side.ENGINE).failures()).containsEntry(Side.SWARMD, "gone");
+    assertThat(results.line(Row.START, Side.ENGINE).figures()).as("a row that was not requested").isEmpty();
   }
 
   @Test
