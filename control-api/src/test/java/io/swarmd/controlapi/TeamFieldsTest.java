@@ -10,8 +10,11 @@ import io.swarmd.api.CreateNetworkRequest;
 import io.swarmd.api.CreateSecretRequest;
 import io.swarmd.api.CreateVolumeRequest;
 import io.swarmd.api.Network;
+import io.swarmd.api.RemoveTaskRequest;
 import io.swarmd.api.Secret;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.User;
@@ -31,6 +34,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The rules for fields hold in each way that a spec gets into the store (teams sheet, section 3). Erin is an admin. */
 class TeamFieldsTest {
 
+  private static final String MOUNTS_ROOT = "task { container { mounts { source: '/' target: '/m' } } }";
+
   private final ControlFixture control = new ControlFixture();
 
   @BeforeEach
@@ -40,7 +45,7 @@ class TeamFieldsTest {
     control.store.commit(new Policy(parse(AccessPolicy.newBuilder(), """
         admins: 'erin' teams { name: 'pay' stacks: 'pay' }
         teams { name: 'shop' stacks: 'shop' members: 'alice' ports { first: 8000 last: 8099 }
-          allow { mounts: '/srv/shop' networks: 'public' secrets: 'tls' } }""").build()).toResource(Optional.empty()));
+          allow { mounts: '/srv/shop' networks: 'public' secrets: 'tls' volumes: 'media' } }""").build()).toResource(Optional.empty()));
     String named = "id: 'id-%s' spec { annotations { name: '%1$s' } }";
     for (String name : List.of("public", "pay_back")) {
       control.store.commit(parse(Network.newBuilder(), named.formatted(name)).build());
@@ -101,6 +106,7 @@ class TeamFieldsTest {
       task { networks { target: 'id-pay_back' } } | use the network id-pay_back
       task { networks { target: 'id-public' aliases: 'pay_web' } } | have the alias pay_web
       task { resource_references { resource_id: 'id-pay_pw' resource_type: SECRET } } | set service.task.resource_references
+      task { resources { reservations { generic { discrete_resource_spec { kind: 'gpu' value: 1 } } } } } | reserve GPUs
       endpoint { ports { target_port: 80 published_port: 9000 } } | publish port 9000
       annotations { labels { key: 'swarmd.privileged' value: 'true' } } | set the label swarmd.privileged
       """)
@@ -114,6 +120,51 @@ class TeamFieldsTest {
     refused(mayNot, () -> update("alice", id,
         UpdateServiceRequest.newBuilder().setSpec(web("")).setRollback(UpdateServiceRequest.Rollback.PREVIOUS)));
     refused(mayNot, () -> update("alice", id, UpdateServiceRequest.newBuilder().setSpec(web("")).setRollbackTo(2)));
+  }
+
+  @Tag("teams-14")
+  @Test
+  void aFailedUpdateCannotReturnToWhatTheTeamMayNotHave() {
+    String rollsBack = "update { failure_action: ROLLBACK } ";
+    String id = as("erin").create(web(MOUNTS_ROOT)).getId();
+    update("alice", id, UpdateServiceRequest.newBuilder().setSpec(web(rollsBack)));
+    assertThat(control.store.get(Table.SERVICE, id).hasPreviousSpec()).isFalse();
+
+    update("alice", id, UpdateServiceRequest.newBuilder().setSpec(web(rollsBack + "task { force_update: 1 }")));
+    assertThat(control.store.get(Table.SERVICE, id).getPreviousSpec()).isEqualTo(web(rollsBack).build());
+  }
+
+  @Tag("teams-14")
+  @ParameterizedTest
+  @CsvSource({"swarmd.canary, 1", "swarmd.update, blue-green"})
+  void noCarefulUpdateKeepsWhatTheTeamMayNotHave(String label, String value) {
+    String id = as("erin").create(web(MOUNTS_ROOT)).getId();
+    ServiceSpec.Builder careful = web("annotations { labels { key: '%s' value: '%s' } }".formatted(label, value));
+    refused("mount / of the machine; the version before does",
+        () -> update("alice", id, UpdateServiceRequest.newBuilder().setSpec(careful)));
+  }
+
+  @Test
+  void aRollbackCannotJoinTheLabelThatMovesWithASharedVolume() {
+    String id = as("alice").create(web("task { container { mounts { type: VOLUME source: 'media' target: '/m' } } }")).getId();
+    update("alice", id, UpdateServiceRequest.newBuilder().setSpec(web(
+        "update { failure_action: ROLLBACK } annotations { labels { key: 'swarmd.sticky' value: 'move' } }")));
+    assertThat(control.store.get(Table.SERVICE, id).hasPreviousSpec()).isFalse();
+  }
+
+  @Tag("teams-25")
+  @Test
+  void aTaskThatAMemberRemovesCountsUntilItHasStopped() {
+    String id = as("alice").create(web("")).getId();
+    Task running = parse(Task.newBuilder(), "id: 't1' node_id: 'n1' slot: 1 desired_state: RUNNING status { state: RUNNING }")
+        .setServiceId(id).build();
+    control.store.commit(running);
+    control.environment.runFor(Duration.ofMillis(1));
+    as("alice").call(stub -> stub.removeTask(RemoveTaskRequest.newBuilder().setTaskId("t1").build()));
+    assertThat(control.store.get(Table.TASK, "t1").getDesiredState()).isEqualTo(TaskState.REMOVE);
+
+    as("erin").call(stub -> stub.removeTask(RemoveTaskRequest.newBuilder().setTaskId("t1").build()));
+    assertThat(control.store.store().view().get(Table.TASK, "t1")).isEmpty();
   }
 
   @Tag("teams-15")

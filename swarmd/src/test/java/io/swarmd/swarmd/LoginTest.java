@@ -270,6 +270,19 @@ class LoginTest {
   }
 
   @Test
+  void openStreamsEndWithTheLogin() throws Exception {
+    login().orFail();
+    UserCA signer = ofBackup();
+    save(signer, User.newBuilder().setName(ALICE).addGroups("oidc:shop-devs"),
+        Instant.now().minus(Duration.ofHours(12)).plusSeconds(5));
+    Iterator<WatchMessage> open = WatchGrpc.newBlockingStub(connector().apply("docker-context:work")).watch(watchOf("config"));
+    open.next();
+    assertThatThrownBy(open::next).isInstanceOf(StatusRuntimeException.class);
+    assertThat(Instant.now()).isAfterOrEqualTo(
+        CertificateChain.parse(Files.readAllBytes(saved("cert.pem"))).getFirst().getNotAfter().toInstant().minusSeconds(1));
+  }
+
+  @Test
   void aLoginEndsWithItsProvider() throws Exception {
     login().orFail();
     Iterator<WatchMessage> open = WatchGrpc.newBlockingStub(connector().apply("docker-context:work")).watch(watchOf("config"));

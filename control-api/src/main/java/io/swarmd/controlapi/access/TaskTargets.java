@@ -2,33 +2,28 @@ package io.swarmd.controlapi.access;
 
 import com.google.protobuf.Message;
 import io.swarmd.api.LogSelector;
-import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.SubscribeLogsRequest;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.OpenConnection;
-import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.ToTask;
 import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.call.ObjectNames;
 import io.swarmd.controlapi.call.Refusal;
-import io.swarmd.model.access.MemberRules;
 import io.swarmd.model.access.Rights;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.access.StoredObjects;
+import io.swarmd.store.access.Teams;
 import io.swarmd.store.access.VisibleObjects;
 
 /** Which tasks a member may read the logs of, or connect to (teams sheet, 2.5). Pure. */
 final class TaskTargets {
 
   private final User user;
-  private final Rights rights;
   private final StoreView view;
   private final VisibleObjects visible;
 
   private TaskTargets(User user, Rights rights, StoreView view) {
     this.user = user;
-    this.rights = rights;
     this.view = view;
     this.visible = new VisibleObjects(view, rights);
   }
@@ -58,11 +53,8 @@ final class TaskTargets {
     }
   }
 
-  /** An admin may have given a team's task more than the team may have, such as a mount of the machine. */
   private void checkInside(Task task) {
-    ServiceSpec spec = ServiceSpec.newBuilder().setTask(task.getSpec()).setAnnotations(task.getServiceAnnotations()).build();
-    Team team = visible.teamOf(task).orElseThrow().toBuilder().clearQuota().build(); // a quota keeps nobody out of a task
-    MemberRules.refusal(rights.policy().orElseThrow(), team, spec, new StoredObjects(view)).ifPresent(why -> {
+    Teams.refusalInside(task, view).ifPresent(why -> {
       throw Refusal.denied(user, "connect to task " + ObjectNames.of(task) + ": " + why);
     });
   }

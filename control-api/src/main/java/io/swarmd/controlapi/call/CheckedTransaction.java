@@ -11,6 +11,7 @@ import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.api.Volume;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
@@ -18,8 +19,10 @@ import io.swarmd.model.access.MemberRules;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.history.ServiceHistory;
+import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.update.SpecChange;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreException;
 import io.swarmd.store.Table;
@@ -92,7 +95,9 @@ final class CheckedTransaction implements Transaction {
         }
       }
     }
-    return written(table, head.update(table, object));
+    @SuppressWarnings("unchecked")
+    T allowed = object instanceof Service service ? (T) withoutForbiddenReturn(service) : object;
+    return written(table, head.update(table, allowed));
   }
 
   @Override
@@ -103,6 +108,11 @@ final class CheckedTransaction implements Transaction {
     } else if (!isHistory(old)) {
       owner("remove", table, old);
       checkUnused(table, old);
+    }
+    if (old instanceof Task task && TaskStates.onAgent(task)) {
+      // It counts for the quota until its container has stopped. Then managers delete it.
+      head.update(Table.TASK, TaskStates.desire(task, TaskState.REMOVE));
+      return;
     }
     head.delete(table, id);
     written(table, old);
@@ -165,9 +175,27 @@ final class CheckedTransaction implements Transaction {
 
   private void checkFields(Team team, Message object) {
     Message spec = (Message) object.getField(object.getDescriptorForType().findFieldByName("spec"));
-    MemberRules.refusal(rights.policy().orElseThrow(), team, spec, new StoredObjects(head)).ifPresent(why -> {
+    refusal(team, spec).ifPresent(why -> {
       throw Refusal.of(Status.PERMISSION_DENIED, why);
     });
+  }
+
+  /**
+   * Managers run the previous spec without asking anybody: after a failed update, and beside canaries or a second set. So a spec
+   * that the team may not have is dropped where they could return to it, and a change that needs it is refused.
+   */
+  private Service withoutForbiddenReturn(Service service) {
+    Optional<String> why = SpecChange.mayReturnByItself(service)
+        ? refusal(visible.teamOf(service).orElseThrow(), SpecChange.back(service)) : Optional.empty();
+    if (why.isPresent() && SlotVersions.differ(service)) {
+      throw Refusal.of(Status.PERMISSION_DENIED, why.get() + "; the version before does, and would run on beside this one: "
+          + "update once without canaries or blue-green");
+    }
+    return why.isEmpty() ? service : service.toBuilder().clearPreviousSpec().clearPreviousSpecVersion().build();
+  }
+
+  private Optional<String> refusal(Team team, Message spec) {
+    return MemberRules.refusal(rights.policy().orElseThrow(), team, spec, new StoredObjects(head));
   }
 
   /** Whether the spec stays, and the object is only marked as replaced or to be deleted. */

@@ -12,6 +12,9 @@ import io.swarmd.dockerapi.login.Logins;
 import io.swarmd.model.access.Rights;
 import io.swarmd.proto.AuditReporter;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpStatus;
@@ -27,6 +31,7 @@ import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.thread.Scheduler;
 
 /**
  * The one check of all requests to the Docker API (teams sheet, 4.2). Only an admin's request, and a ping, gets past it. The
@@ -112,7 +117,7 @@ public final class AccessCheck extends Handler.Abstract {
     if (!rights.isKnown()) {
       throw new Failure(403, rights.policy().filter(policy -> policy == KnownPolicy.UNREAD).isPresent()
           ? "the cluster has an access policy, which only a running manager can read: "
-              + "on this node only root may use the Docker API now"
+              + "on this node only root may use the Docker API now; if it is a manager that starts, try again"
           : who + " has no role in the access policy of this cluster");
     }
     Role needed = AllowedCalls.roleFor(method, path);
@@ -158,11 +163,22 @@ public final class AccessCheck extends Handler.Abstract {
   private void remember(Caller caller, Request request, Response response) {
     EndPoint client = request.getConnectionMetaData().getConnection().getEndPoint();
     running.put(client, caller);
+    Optional<Scheduler.Task> expiry = caller.rights().policy().flatMap(_ -> closeAtExpiry(request, client));
     Request.addCompletionListener(request, failure -> {
       if (response.getStatus() != HttpStatus.SWITCHING_PROTOCOLS_101) {
         running.remove(client);
+        expiry.ifPresent(Scheduler.Task::cancel);
       }
     });
+  }
+
+  /** A login is short so that somebody who has left loses access, also in an open shell. The timer may outlive the connection. */
+  private static Optional<Scheduler.Task> closeAtExpiry(Request request, EndPoint client) {
+    WeakReference<EndPoint> open = new WeakReference<>(client);
+    return RequestUser.certificates(request).stream().findFirst()
+        .map(own -> Duration.between(Instant.now(), own.getNotAfter().toInstant()))
+        .map(left -> request.getComponents().getScheduler().schedule(
+            () -> Optional.ofNullable(open.get()).ifPresent(EndPoint::close), left.toMillis(), TimeUnit.MILLISECONDS));
   }
 
   /** Events, logs and shells may run for days, and must not outlast the right to them. */

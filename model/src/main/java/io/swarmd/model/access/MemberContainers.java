@@ -2,10 +2,13 @@ package io.swarmd.model.access;
 
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Driver;
+import io.swarmd.api.GenericResource;
 import io.swarmd.api.ResourceRequirements;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.Team;
+import io.swarmd.model.container.TaskGpus;
 import io.swarmd.model.image.ImageName;
+import io.swarmd.model.resource.GenericResources;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -90,6 +93,12 @@ final class MemberContainers {
   static Optional<String> sysctls(Member member, ContainerSpec spec) {
     return Member.first(spec.getSysctlsMap().keySet(), name ->
         member.allow().getSysctlsList().contains(name) ? Optional.empty() : Optional.of("set the sysctl " + name));
+  }
+
+  /** Nodes offer their GPUs as a generic resource, and give a task the devices that it has reserved. */
+  static Optional<String> genericResource(Member member, GenericResource resource) {
+    return !GenericResources.kind(resource).equals(TaskGpus.KIND) || member.allow().getDevicesList().contains(MemberLabels.GPUS)
+        ? Optional.empty() : Optional.of("reserve GPUs (generic resource " + TaskGpus.KIND + ")");
   }
 
   static Optional<String> oomScore(Member member, ContainerSpec spec) {

@@ -7,6 +7,7 @@ import io.swarmd.api.ConfigReference;
 import io.swarmd.api.ConfigSpec;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Driver;
+import io.swarmd.api.GenericResource;
 import io.swarmd.api.IPAMConfig;
 import io.swarmd.api.Mount;
 import io.swarmd.api.NetworkAttachmentConfig;
@@ -113,7 +114,8 @@ final class MemberFields {
         checked(TASK + ".resources", "swap_bytes", ResourceRequirements.class, MemberContainers::swap)));
     for (String path : List.of(TASK + ".resources.limits", TASK + ".resources.reservations")) {
       rows.add(free(path, "nano_cpus memory_bytes generic"));
-      rows.add(free(path + ".generic", "named_resource_spec discrete_resource_spec"));
+      rows.add(checked(path + ".generic", "named_resource_spec discrete_resource_spec", GenericResource.class,
+          MemberContainers::genericResource));
       rows.add(free(path + ".generic.named_resource_spec", "kind value"));
       rows.add(free(path + ".generic.discrete_resource_spec", "kind value"));
     }

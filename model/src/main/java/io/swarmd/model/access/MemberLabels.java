@@ -42,7 +42,7 @@ final class MemberLabels {
       + " cpu-percent selinux registry");
 
   /** In {@code allow.devices}. */
-  private static final String GPUS = "gpus";
+  static final String GPUS = "gpus";
 
   private MemberLabels() {}
 

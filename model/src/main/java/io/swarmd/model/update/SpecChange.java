@@ -5,6 +5,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
+import io.swarmd.api.UpdateConfig;
 import io.swarmd.api.Version;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.rollout.RolloutPolicy;
@@ -44,6 +45,12 @@ public final class SpecChange {
   public static ServiceSpec back(Service service) {
     return CarefulChange.concerns(service) || Scaling.of(service.getSpec()).isPresent() ? SlotVersions.previousSpec(service)
         : SteeringLabels.as(service.getSpec(), service.getPreviousSpec());
+  }
+
+  /** Whether managers may start tasks of the previous spec although no user asks for a rollback. */
+  public static boolean mayReturnByItself(Service service) {
+    return service.hasPreviousSpec() && (CarefulChange.concerns(service)
+        || service.getSpec().getUpdate().getFailureAction() == UpdateConfig.FailureAction.ROLLBACK);
   }
 
   /** A rollback after a failure. It leaves no previous spec. */

@@ -26,6 +26,7 @@ import io.swarmd.store.Outcome;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.access.Teams;
 import io.swarmd.store.control.Reconciler;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -78,7 +79,8 @@ public final class ExecJobs extends Reconciler<String> {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.SERVICE).lookingUp(Table.TASK, Table.NODE, Table.RESOURCE, Table.EXTENSION);
+    return Interest.in(Table.SERVICE)
+        .lookingUp(Table.TASK, Table.NODE, Table.RESOURCE, Table.EXTENSION, Table.NETWORK, Table.SECRET, Table.CONFIG);
   }
 
   @Override
@@ -174,16 +176,16 @@ public final class ExecJobs extends Reconciler<String> {
     times.next().ifPresent(next -> lookAt(service.getId(), next));
     long goOn = running.getOrDefault(service.getId(), List.of()).stream().filter(run -> run.job().equals(job.name())).count();
     if (times.due().isPresent() && goOn < (job.noOverlap() ? 1 : MOST_AT_ONCE)) {
-      claim(service.getId(), job, command.setStarted(WireTime.timestamp(now)).clearTask().clearEnd(), view);
+      claim(service, job, command.setStarted(WireTime.timestamp(now)).clearTask().clearEnd(), view);
     }
     return command.setTimes(times.noted()).build();
   }
 
   /** Chooses the task: the same one each time, as far as that is possible. */
-  private void claim(String serviceId, ExecJob job, ScheduledCommand.Builder command, StoreView view) {
-    List<Task> up = view.find(Index.TASK_BY_SERVICE, serviceId).stream()
+  private void claim(Service service, ExecJob job, ScheduledCommand.Builder command, StoreView view) {
+    List<Task> up = view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
         .filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING)
-        .filter(task -> view.get(Table.SERVICE, serviceId).filter(it -> TaskRole.of(it, task).getsTraffic()).isPresent())
+        .filter(task -> TaskRole.of(service, task).getsTraffic())
         .filter(task -> node(task, view).getStatus().getState() != NodeStatus.State.DOWN).toList();
     Optional<Task> chosen = up.stream().filter(task -> NetworkCarrier.of(node(task, view)) != NetworkCarrier.DOCKER_ENGINE)
         .min(Comparator.comparing((Task task) -> node(task, view).getStatus().getState() != NodeStatus.State.READY)
@@ -193,14 +195,20 @@ public final class ExecJobs extends Reconciler<String> {
           : "not run: its tasks are on stock Docker Engines, which managers cannot reach into"));
       return;
     }
+    // The command comes from the present spec, but the task may be of one that its team may not have.
+    Optional<String> refusal = Teams.refusalInside(chosen.get(), view).filter(why -> Teams.mayBeOfMember(service, view));
+    if (refusal.isPresent()) {
+      command.setEnd(error("not run in a task of an earlier version: " + refusal.get()));
+      return;
+    }
     TaskCommand.Builder asked = job.command().toBuilder();
     // Ofelia's default. For a process that would be the root of the machine.
     if (asked.getUser().isEmpty() && !NetworkCarrier.runsProcesses(node(chosen.get(), view).getDescription())) {
       asked.setUser("root");
     }
     command.setTask(TaskName.of(chosen.get()));
-    claimed.computeIfAbsent(serviceId, id -> new ArrayList<>())
-        .add(new Run(serviceId, job.name(), command.getStarted(), chosen.get().getId(), asked.build()));
+    claimed.computeIfAbsent(service.getId(), id -> new ArrayList<>())
+        .add(new Run(service.getId(), job.name(), command.getStarted(), chosen.get().getId(), asked.build()));
   }
 
   private static Node node(Task task, StoreView view) {

@@ -7,16 +7,21 @@ import io.swarmd.api.NodeSpec.Availability;
 import io.swarmd.api.NodeStatus.State;
 import io.swarmd.api.Service;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.CommandEnd;
 import io.swarmd.api.v1.ScheduledCommand;
+import io.swarmd.api.v1.Team;
+import io.swarmd.model.access.Policy;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.schedule.ExecRuns;
+import io.swarmd.model.service.Stack;
 import io.swarmd.orchestrator.LoopRig;
 import io.swarmd.orchestrator.TestObjects;
 import io.swarmd.store.Table;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,6 +110,28 @@ class ExecJobsTest {
     rig.pass(Duration.ofMinutes(59));
     assertThat(sent).hasSize(runs);
     assertThat(stored().getEnd().getError()).isEqualTo(written ? "not known: the leader was interrupted" : "");
+  }
+
+  @Test
+  @Tag("teams-17")
+  void aMembersCommandDoesNotRunInATaskThatTheTeamMayNotHave() {
+    Service.Builder admins = labelled(TestObjects.replicated("db", 1), Stack.LABEL, "shop").toBuilder();
+    admins.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("db:1").putLabels("ofelia.enabled", "true")
+        .putLabels("ofelia.job-exec.tidy.schedule", "@hourly").putLabels("ofelia.job-exec.tidy.command", "id")
+        .addMountsBuilder().setSource("/").setTarget("/machine");
+    rig.given(node("n1", "docker"), TestObjects.running(admins.build(), "t1", 1, "n1"), Policy.EXTENSION,
+        new Policy(AccessPolicy.newBuilder().addTeams(Team.newBuilder().setName("shop").addStacks("shop")).build())
+            .toResource(Optional.empty())).start().create(admins.build()).settle().pass(HOUR);
+    assertThat(sent).as("only an admin can have written this spec").hasSize(1);
+
+    rig.update(Table.SERVICE, "db", service -> {
+      Service.Builder members = service.toBuilder();
+      members.getSpecBuilder().getTaskBuilder().getContainerBuilder().clearMounts();
+      return members.build();
+    }).settle().pass(HOUR);
+    assertThat(sent).hasSize(1);
+    assertThat(stored().getEnd().getError())
+        .startsWith("not run in a task of an earlier version: team shop may not mount / of the machine");
   }
 
   @Test

@@ -2,8 +2,10 @@ package io.swarmd.store.access;
 
 import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.Team;
+import io.swarmd.model.access.MemberRules;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.QuotaUse;
 import io.swarmd.model.access.TeamNodes;
@@ -53,6 +55,24 @@ public final class Teams {
     return task.getServiceId().isEmpty() ? Optional.empty() : policy(view).flatMap(policy -> policy.ownerOf(
         view.get(Table.SERVICE, task.getServiceId()).map(service -> service.getSpec().getAnnotations())
             .orElse(task.getServiceAnnotations())));
+  }
+
+  /**
+   * Why the task's team may not run commands in it. An admin may have given the task more than the team may have, such as a mount
+   * of the machine. Empty for a task of no team.
+   */
+  public static Optional<String> refusalInside(Task task, StoreView view) {
+    return of(task, view).flatMap(team -> refusalWithoutQuota(team,
+        ServiceSpec.newBuilder().setTask(task.getSpec()).setAnnotations(task.getServiceAnnotations()).build(), view));
+  }
+
+  /** Whether a member could have written the spec of the service, whatever the quota. */
+  public static boolean mayBeOfMember(Service service, StoreView view) {
+    return of(service, view).filter(team -> refusalWithoutQuota(team, service.getSpec(), view).isEmpty()).isPresent();
+  }
+
+  private static Optional<String> refusalWithoutQuota(Team team, ServiceSpec spec, StoreView view) {
+    return MemberRules.refusal(policy(view).orElseThrow(), team.toBuilder().clearQuota().build(), spec, new StoredObjects(view));
   }
 
   /** The constraints that the service's team adds to its own. */

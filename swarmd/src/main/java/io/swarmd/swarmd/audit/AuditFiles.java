@@ -31,12 +31,15 @@ final class AuditFiles {
   static final int KEPT_DAYS = 400;
   static final long KEPT_BYTES = 1L << 30;
 
+  /** So that a flood of changes, which any member can make, does not push out all earlier days before anybody notices. */
+  static final long DAY_BYTES = KEPT_BYTES / 8;
   /** Longer than any line. */
   private static final int TAIL_BYTES = 2 << 20;
   private static final String SUFFIX = ".jsonl";
 
   private final Path directory;
   private final long keptBytes;
+  private final long dayBytes;
   /** How the files ended that an earlier process wrote; empty once a file has got a new line. */
   private final Map<Path, Optional<End>> ends = new HashMap<>();
   private final Set<Path> unsynced = new HashSet<>();
@@ -46,9 +49,10 @@ final class AuditFiles {
   /** The last transaction in a file, with the number of its lines that were not met again yet, and the latest time. */
   private record End(long version, Instant at, long lines, Instant latest) {}
 
-  AuditFiles(Path directory, long keptBytes) {
+  AuditFiles(Path directory, long keptBytes, long dayBytes) {
     this.directory = directory;
     this.keptBytes = keptBytes;
+    this.dayBytes = dayBytes;
   }
 
   Path fileOf(Instant at) {
@@ -110,6 +114,9 @@ final class AuditFiles {
     if (!Files.isDirectory(directory)) {
       Files.createDirectory(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
+    if ((Files.isRegularFile(file) ? Files.size(file) : 0) + text.remaining() > dayBytes) {
+      throw new IOException(file.getFileName() + " has reached the limit of " + dayBytes + " bytes for one day");
+    }
     if (!file.equals(lastWritten) || bytes + text.remaining() > keptBytes) {
       makeRoom(file, at, text.remaining());
       lastWritten = file;
@@ -145,9 +152,6 @@ final class AuditFiles {
         Files.delete(file);
         ends.remove(file);
       }
-    }
-    if (bytes + needed > keptBytes) {
-      throw new IOException(current.getFileName() + " alone has reached the limit of " + keptBytes + " bytes");
     }
   }
 

@@ -1,6 +1,7 @@
 package io.swarmd.swarmd.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -98,7 +99,7 @@ class AuditLogTest {
   }
 
   private AuditFiles files(int member) {
-    return new AuditFiles(base.resolve("audit" + member), keptBytes);
+    return new AuditFiles(base.resolve("audit" + member), keptBytes, Math.min(keptBytes, AuditFiles.DAY_BYTES));
   }
 
   private void restart(int member) {
@@ -353,6 +354,20 @@ class AuditLogTest {
 
     files.append(List.of(Line.begin(first.plus(Duration.ofDays(401)), 2), Line.begin(first.plus(Duration.ofDays(401)), 3)));
     assertThat(files.since(Instant.EPOCH)).hasSize(1);
+  }
+
+  @Test
+  void aFloodOfChangesDoesNotPushOutEarlierDays() throws IOException {
+    Line old = Line.begin(Instant.parse("2026-01-01T00:00:00Z"), 1);
+    Line flood = Line.begin(Instant.parse("2026-01-02T00:00:00Z"), 2);
+    long size = old.json().length() + 1L;
+    AuditFiles files = new AuditFiles(base.resolve("audit"), 3 * size, 2 * size);
+    files.append(List.of(old));
+    files.append(List.of(flood, flood));
+
+    assertThatThrownBy(() -> files.append(List.of(flood)))
+        .hasMessage("2026-01-02.jsonl has reached the limit of " + 2 * size + " bytes for one day");
+    assertThat(files.since(Instant.EPOCH)).hasSize(2);
   }
 
   @Test
