@@ -162,6 +162,18 @@
     </dependency>
     <dependency>
       <groupId>io.swarmd</groupId>
+      <artifactId>swarmctl</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-nop</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.swarmd</groupId>
       <artifactId>test-tools</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -3,7 +3,6 @@ package io.swarmd.swarmd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.Channel;
 import io.grpc.Context;
@@ -33,17 +32,14 @@ import io.swarmd.identity.certificate.UserAuthority;
 import io.swarmd.identity.lock.UnlockKey;
 import io.swarmd.proto.ProviderClient;
 import io.swarmd.raftstore.backup.BackupFile;
+import io.swarmd.swarmctl.SwarmctlMain;
+import io.swarmd.swarmctl.command.CommandContext;
+import io.swarmd.swarmctl.connection.Destination;
 import io.swarmd.swarmd.DockerDrivenNode.CommandResult;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.lang.invoke.MethodHandleProxies;
-import java.lang.invoke.MethodHandles;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.Proxy;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,8 +54,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -81,18 +75,12 @@ class LoginTest {
   private static DockerDrivenNode node;
   private static FakeProvider provider;
   private static AccessPolicy policy;
-  /** The module swarmctl is no dependency of this one, and a process for each command would take seconds. */
-  private static URLClassLoader swarmctl;
 
   private final List<Duration> pauses = new ArrayList<>();
   private Path config;
 
   @BeforeAll
   static void start() throws IOException {
-    Path classes = Path.of("../swarmctl/target/classes");
-    assumeTrue(Files.exists(classes), "needs swarmctl");
-    swarmctl = new URLClassLoader(new URL[] {classes.toUri().toURL(), Path.of("../compose/target/classes").toUri().toURL()},
-        LoginTest.class.getClassLoader());
     base = LocalSwarm.temporaryDirectory();
     authority = new OpensslAuthority(Files.createDirectory(base.resolve("ca")));
     authority.issue("server", "subjectAltName=IP:127.0.0.1\nextendedKeyUsage=serverAuth");
@@ -109,7 +97,6 @@ class LoginTest {
     if (provider != null) {
       provider.close();
       node.close();
-      swarmctl.close();
     }
   }
 
@@ -139,33 +126,24 @@ class LoginTest {
     }
   }
 
-  @SuppressWarnings("unchecked")
-  private Function<String, Channel> connector() throws ReflectiveOperationException {
-    Class<?> type = swarmctl.loadClass("io.swarmd.swarmctl.connection.Destination");
-    Object destination = type.getConstructor(Function.class).newInstance(environment());
-    return MethodHandleProxies.asInterfaceInstance(Function.class,
-        MethodHandles.lookup().unreflect(type.getMethod("connect", String.class)).bindTo(destination));
+  private Function<String, Channel> connector() {
+    return new Destination(environment())::connect;
   }
 
   private Function<String, String> environment() {
     return Map.of("DOCKER_CONFIG", config.toString())::get;
   }
 
-  /** Runs a command whose pauses take no time. */
-  private CommandResult swarmctl(String command) throws ReflectiveOperationException {
+  /** Runs a command in this process, where its pauses take no time. */
+  private CommandResult swarmctl(String command) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
-    Class<?> pause = swarmctl.loadClass("io.swarmd.swarmctl.command.CommandContext$Pause");
-    Constructor<?> context = pause.getEnclosingClass().getConstructors()[0];
-    Object program = swarmctl.loadClass("io.swarmd.swarmctl.SwarmctlMain").getMethod("program", pause.getEnclosingClass())
-        .invoke(null, context.newInstance(InputStream.nullInputStream(), new PrintStream(out), new PrintStream(err),
-            environment(), connector(), (Supplier<Instant>) Instant::now, (LongSupplier) System::nanoTime,
-            Proxy.newProxyInstance(swarmctl, new Class<?>[] {pause}, (self, method, span) -> pauses.add((Duration) span[0]))));
-    int code = (int) program.getClass().getMethod("run", String[].class).invoke(program, (Object) command.split(" "));
+    int code = SwarmctlMain.program(new CommandContext(InputStream.nullInputStream(), new PrintStream(out), new PrintStream(err),
+        environment(), connector(), Instant::now, System::nanoTime, pauses::add)).run(command.split(" "));
     return new CommandResult(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
   }
 
-  private CommandResult login() throws ReflectiveOperationException {
+  private CommandResult login() {
     return swarmctl("login " + address + " --context work --tlscacert " + file("ca.pem"));
   }
 
