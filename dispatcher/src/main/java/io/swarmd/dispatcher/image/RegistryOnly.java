@@ -12,6 +12,7 @@ import io.swarmd.model.image.ImageName;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.access.Teams;
 import java.util.concurrent.CompletableFuture;
 
 /** Images that nodes get from the registry alone, because a service says so. Each node then needs a login of its own. */
@@ -21,11 +22,12 @@ final class RegistryOnly {
 
   private RegistryOnly() {}
 
-  /** Whether the task's service or any other with this image has the label. */
+  /** Whether the task's service has the label, or another with this image that is of the same team or of none. */
   static boolean holds(Task task, StoreView view) {
     return ServiceOption.REGISTRY_ONLY.isOn(task.getServiceAnnotations()) || view.all(Table.SERVICE).stream()
         .filter(service -> ServiceOption.REGISTRY_ONLY.isOn(service.getSpec()))
-        .anyMatch(service -> isSame(image(service), task.getSpec().getContainer().getImage()));
+        .filter(service -> isSame(image(service), task.getSpec().getContainer().getImage()))
+        .map(service -> Teams.of(service, view)).anyMatch(owner -> owner.isEmpty() || owner.equals(Teams.of(task, view)));
   }
 
   private static String image(Service service) {

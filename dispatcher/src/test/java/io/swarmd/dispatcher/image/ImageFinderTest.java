@@ -8,11 +8,14 @@ import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.api.v1.FindImageResponse;
 import io.swarmd.api.v1.FindImageResponse.AnswerCase;
+import io.swarmd.api.v1.Team;
 import io.swarmd.dispatcher.Samples;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.access.Policy;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.store.Table;
@@ -21,12 +24,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The leader, a store with ten nodes, and what these say of their images. */
 class ImageFinderTest {
@@ -288,6 +294,23 @@ class ImageFinderTest {
     isToldToAskTheRegistry("t3");
     assertThat(refused("t2", "connection refused").join().getWait().getReason()).contains(ServiceOption.REGISTRY_ONLY.label());
     assertThat(nodes.calls).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"shop_web, pay_web, SOURCE", "shop_web, web, SOURCE", "pay_db, pay_web, ASK_REGISTRY", "db, pay_web, ASK_REGISTRY"})
+  void theLabelOfATeamCountsForThatTeamAlone(String labelled, String asking, AnswerCase expected) {
+    store.commit(Policy.EXTENSION, new Policy(AccessPolicy.newBuilder()
+        .addTeams(Team.newBuilder().setName("shop").addStacks("shop"))
+        .addTeams(Team.newBuilder().setName("pay").addStacks("pay")).build()).toResource(Optional.empty()));
+    Service.Builder own = Service.newBuilder().setId("service-1");
+    own.getSpecBuilder().getAnnotationsBuilder().setName(asking);
+    Service.Builder other = Service.newBuilder().setId("service-2");
+    other.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage(PINNED);
+    other.getSpecBuilder().getAnnotationsBuilder().setName(labelled).putLabels(ServiceOption.REGISTRY_ONLY.label(), "true");
+    store.commit(own.build(), other.build());
+    nodes.put("n1", PINNED, ScriptedNodes.image("built", false, 1));
+    task("t2", "n2", PINNED);
+    assertThat(find("t2").getAnswerCase()).isEqualTo(expected);
   }
 
   @Test
