@@ -24,10 +24,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -38,21 +40,37 @@ import org.junit.jupiter.api.Timeout;
 class ContainerAccessTest {
 
   private static final int MACHINES = 3;
+  /** Prints the names of the services that the socket in a task shows. */
+  private static final String LIST_SERVICES = """
+      import http.client, json, socket
+      api = http.client.HTTPConnection("swarm")
+      api.sock = socket.socket(socket.AF_UNIX)
+      api.sock.connect("/team/api.sock")
+      api.request("GET", "/services")
+      print(*(service["Spec"]["Name"] for service in json.load(api.getresponse())))
+      """;
 
   private static MachineSwarm machines;
   /** A manager that is not the leader and does not run the task. */
   private static Swarmd entry;
+  private static Swarmd runner;
   private static String container;
 
   @BeforeAll
   static void start() throws IOException {
     Machine.needPrograms();
-    machines = MachineSwarm.start(MACHINES, MACHINES, new Engines(machine -> Engine.program()));
+    Engines engines = new Engines(machine -> Engine.program());
+    machines = MachineSwarm.start(MACHINES, MACHINES, (machine, directory) -> {
+      machine.run("mkdir", "-p", teamSocket(directory).getParent().toString()).orFail();
+      return Stream.concat(engines.prepare(machine, directory).stream(),
+          Stream.of("--listen-engine-api", "unix://" + teamSocket(directory) + ",team=shop")).toList();
+    });
     Swarmd leader = machines.leader();
     List<Swarmd> others = machines.nodes().stream().filter(node -> node != leader).toList();
     entry = others.getFirst();
+    runner = others.getLast();
     entry.docker("service", "create", "-d", "--name", "talking", "--constraint",
-        "node.hostname==" + others.getLast().machine().name(), "--no-resolve-image", "--env", "COLOUR=blue", PythonImage.NAME,
+        "node.hostname==" + runner.machine().name(), "--no-resolve-image", "--env", "COLOUR=blue", PythonImage.NAME,
         "bash", "-c", "while :; do echo line $((++n)); sleep 0.2; done").orFail();
     Task task = machines.swarm().awaitRunning("talking", 1).getFirst();
     container = TaskName.of(task);
@@ -154,8 +172,71 @@ class ContainerAccessTest {
     }
   }
 
+  private static Path teamSocket(Path directory) {
+    return directory.resolve("team/api.sock");
+  }
+
+  private static List<String> swarmctl(String... words) {
+    return Stream.concat(new BuiltProgram("swarmctl").command().stream(), Stream.of(words)).toList();
+  }
+
+  private static void access(String command, String... words) {
+    entry.machine().run(Stream.concat(swarmctl("--socket", entry.socket().toString(), "access", command).stream(),
+        Stream.of(words)).toArray(String[]::new)).orFail();
+  }
+
   @Test
   @Order(7)
+  @Tag("teams-17")
+  void aMemberReachesItsOwnContainersAndItsTaskSeesItsTeamAlone() throws IOException {
+    Path mounted = teamSocket(runner.socket().getParent()).getParent();
+    Path policy = Files.writeString(machines.folder().resolve("access.yml"), """
+        teams:
+          shop: {members: [nobody], stacks: [shop], allow: {mounts: [%s]}}
+          pay: {members: [bob], stacks: [pay]}
+        """.formatted(mounted));
+    entry.docker("service", "create", "-d", "--name", "pay_web", "--replicas", "0", "--no-resolve-image", "pay:1").orFail();
+    access("apply", policy.toString());
+    try {
+      member("service", "create", "-d", "--name", "shop_web", "--constraint", "node.hostname==" + runner.machine().name(),
+          "--mount", "type=bind,src=" + mounted + ",dst=/team", "--no-resolve-image", "--workdir", "/tmp", PythonImage.NAME,
+          "python3", "-u", "-m", "http.server", "8000", "--bind", "127.0.0.1").orFail();
+      String own = TaskName.of(machines.swarm().awaitRunning("shop_web", 1).getFirst());
+      assertThat(member("exec", own, "python3", "-c", LIST_SERVICES).orFail()).isEqualTo("shop_web");
+      assertThat(member("exec", container, "cat", "/etc/passwd").text()).contains("No such container");
+
+      member("cp", policy.toString(), own + ":/tmp/copied").orFail();
+      member("cp", own + ":/tmp/copied", policy + ".back").orFail();
+      assertThat(Path.of(policy + ".back")).hasSameTextualContentAs(policy);
+
+      Daemon forwarding = entry.machine().daemon(machines.folder().resolve("member-forwarding"),
+          asNobody(swarmctl("-H", entry.dockerHost(), "port-forward", "shop_web", "8089:8000")));
+      try {
+        await("the port leads there").atMost(Swarm.PATIENCE).untilAsserted(() ->
+            assertThat(Shop.get(entry.machine(), "localhost:8089").text()).contains("copied"));
+      } finally {
+        forwarding.kill();
+      }
+      await("the request is logged").atMost(Swarm.PATIENCE).untilAsserted(() ->
+          assertThat(member("service", "logs", "shop_web").orFail()).contains("GET /"));
+    } finally {
+      access("off", "--force");
+    }
+  }
+
+  private static Output member(String... words) {
+    List<String> docker = Stream.concat(Stream.of("docker", "-H", entry.dockerHost()), Stream.of(words)).toList();
+    return entry.machine().run(asNobody(docker).toArray(String[]::new));
+  }
+
+  /** The account may still open the files of the build and of this test, which are root's. */
+  private static List<String> asNobody(List<String> command) {
+    return Stream.concat(Stream.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "--securebits=+no_setuid_fixup",
+        "--inh-caps=+dac_override", "--ambient-caps=+dac_override"), command.stream()).toList();
+  }
+
+  @Test
+  @Order(8)
   void aCommandContinuesWhenTheLeaderIsKilled() throws Exception {
     Process process = entry.machine().command(List.of("docker", "-H", entry.dockerHost(), "exec", "-i", container, "cat"))
         .start();
