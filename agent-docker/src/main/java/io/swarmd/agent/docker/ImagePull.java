@@ -13,6 +13,7 @@ import io.swarmd.agent.docker.request.TaskContainer;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.api.v1.FindImageResponse;
+import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.ImageSource;
 import io.swarmd.api.v1.WaitForImage;
 import java.util.LinkedHashSet;
@@ -35,8 +36,6 @@ final class ImagePull {
 
   /** On a service: its image never comes from another node. */
   private static final String REGISTRY_ONLY = "swarmd.registry-only";
-  private static final String DIGEST = "sha256:";
-  private static final int SHORT_ID = 12;
   private static final String NO_SPACE = "no space left on device";
   private static final Logger log = LoggerFactory.getLogger(ImagePull.class);
   private static final boolean OFFLINE_PREFERRED = "1".equals(System.getenv("DOCKER_SERVICE_PREFER_OFFLINE_IMAGE"));
@@ -147,7 +146,7 @@ final class ImagePull {
   private LocalImage find(ImageExchange images) {
     Optional<String> known = image.isPinned() ? images.idHere(image.text()) : Optional.empty();
     if (known.isPresent()) {
-      return named(known.get());
+      return named(images, known.get(), Optional.empty());
     }
     pause();
     Set<String> failedNodes = new LinkedHashSet<>();
@@ -233,33 +232,26 @@ final class ImagePull {
   }
 
   private LocalImage transfer(ImageExchange images, ImageSource source) {
+    // A source without a manifest is this node itself, and the names that it once had say nothing new.
+    Optional<ImageDescription> offered = Optional.of(source.getImage()).filter(other -> !other.getManifest().isEmpty());
     Optional<String> known = images.idHere(source.getImage());
     if (known.isPresent()) {
-      return named(known.get());
+      return named(images, known.get(), offered);
     }
-    ImageTransfer transfer = new ImageTransfer(images, taskId, tagged(), source, progress);
+    ImageTransfer transfer = new ImageTransfer(images, taskId, shown(), source, progress);
     begin(transfer::cancel);
-    LocalImage named = named(transfer.run());
+    LocalImage named = named(images, transfer.run(), offered);
     transfer.removePassingName();
     return named;
   }
 
-  /** The name without a digest, always with a tag. */
-  private String tagged() {
-    String named = image.text().split("@", 2)[0];
-    return !named.equals(image.repository()) ? named : image.repository() + ":"
-        + (image.isPinned() ? image.version().substring(DIGEST.length(), DIGEST.length() + SHORT_ID) : image.version());
+  /** The name for messages, without a digest. */
+  private String shown() {
+    return image.text().split("@", 2)[0];
   }
 
-  /** Gives an image the name that the task has for it: a digest cannot be given to an image. */
-  private LocalImage named(String id) {
-    String tagged = tagged();
-    String tag = tagged.substring(tagged.lastIndexOf(':') + 1);
-    engine.ask(client -> {
-      client.tagImageCmd(id, image.repository(), tag).exec();
-      return true;
-    });
-    return new LocalImage(tagged, Optional.of(id));
+  private LocalImage named(ImageExchange images, String id, Optional<ImageDescription> offered) {
+    return new LocalImage(images.name(id, image, offered), Optional.of(id));
   }
 
   /** Has the next {@link #await} look for the image again. */

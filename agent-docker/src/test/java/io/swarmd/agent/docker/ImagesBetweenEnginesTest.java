@@ -12,9 +12,11 @@ import io.swarmd.agent.engine.Folder;
 import io.swarmd.agent.engine.Machine;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.FindImageResponse;
 import io.swarmd.api.v1.ImageCall;
 import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.ImagePermit;
+import io.swarmd.api.v1.ImageSource;
 import io.swarmd.api.v1.ReadImageRequest;
 import io.swarmd.api.v1.StoredImage;
 import io.swarmd.images.Manifest;
@@ -28,6 +30,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
@@ -166,6 +169,38 @@ class ImagesBetweenEnginesTest {
     await().atMost(TIMEOUT)
         .until(() -> ENGINES.get(to).docker("logs", "web.1." + next.getId()).text().contains("hello" + images));
     assertThat(nodes.sent.get() - first).as("changed layers only").isBetween((long) BIG / 10, (long) BIG / 2);
+  }
+
+  /** Runs an image, and returns the name that its container was made by. */
+  private String runAs(String node, String image, ImageDescription expected) {
+    Task.Builder task = run(node, image);
+    nodes.nodes.get(node).await(task, TaskState.RUNNING);
+    String[] made = inspect(node, task, "{{.Image}} {{.Config.Image}}").split(" ");
+    assertThat(made[0]).isEqualTo(expected.getId());
+    return made[1];
+  }
+
+  /** Other services follow these names, and a name without a registry's digest wins over the registry. */
+  @Test
+  void aSpecGivesNoImageANameAndMovesNoTagBack() {
+    EngineImage.importInto(ENGINES.get("a"));
+    ImageDescription old = nodes.describe("a", build("a", EngineImage.NAME, "shop:1", 10), false);
+    String hex = old.getId().replace("sha256:", "");
+    String ownTag = "1-sha256-" + hex.substring(0, 12);
+    for (String node : List.of("a", "b")) {
+      String name = runAs(node, "registry.invalid/pay:1@" + old.getDigest(), old);
+      assertThat(nodes.describe(node, "registry.invalid/pay:1", true).getId()).as("on " + node).isEmpty();
+      assertThat(name).isEqualTo("registry.invalid/pay:" + ownTag);
+    }
+    assertThat(nodes.describe("a", hex.substring(0, 3), true).getId()).as("a name such as db").isEmpty();
+
+    ImageDescription next = nodes.describe("a", build("a", "shop:1", "shop:1", 10), false);
+    assertThat(runAs("b", "shop:1@" + next.getDigest(), next)).as("as its source calls it").isEqualTo("shop:1");
+    assertThat(runAs("a", "shop:1@" + old.getDigest(), old)).isEqualTo("shop:" + ownTag);
+    // The leader remembers what the tag meant for a service, and what the source said then.
+    nodes.answer = Optional.of(FindImageResponse.newBuilder().setSource(ImageSource.newBuilder().setImage(old)).build());
+    assertThat(runAs("b", "shop:1", old)).isEqualTo("shop:" + ownTag);
+    assertThat(List.of("a", "b")).allMatch(node -> nodes.describe(node, "shop:1", true).getId().equals(next.getId()));
   }
 
   /** Nodes that ask together form a chain, and each may hear of its source before that one has heard of its own. */

@@ -20,8 +20,8 @@ final class MemberContainers {
 
   private static final ImageName MACHINE = ImageName.of("host");
   private static final String LIBRARY = "library/";
-  /** Engines take the beginning of an id too. */
-  private static final Pattern IMAGE_ID = Pattern.compile("sha256:[0-9a-f]+|[0-9a-f]{4,64}");
+  /** Engines take the beginning of an id too, and older ones a single character. */
+  private static final Pattern IMAGE_ID = Pattern.compile("sha256:[0-9a-f]+|[0-9a-f]{1,64}");
   /** While one of these runs, managers leave the labels of all services to it. */
   private static final List<String> HELPERS = List.of("/swarm-cronjob", "/ofelia", "/docker-swarm-autoscaler");
   /** Every container has these unless it drops them, so adding one back gives nothing new. */

@@ -196,6 +196,7 @@ class MemberRulesTest {
       ghost |
       sha256:0123456789ab | use the image sha256:0123456789ab by its id
       0123456789ab | use the image 0123456789ab by its id
+      a | use the image a by its id
       shop-web:0123456789ab |
       shop-test-web:0123456789ab |
       pay-web:0123456789ab | use the image pay-web:0123456789ab: it is named after

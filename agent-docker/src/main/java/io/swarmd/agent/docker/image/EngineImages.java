@@ -6,13 +6,18 @@ import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.images.Manifest;
 import io.swarmd.images.Part;
 import io.swarmd.images.SavedImages;
+import io.swarmd.model.image.ImageName;
 import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -22,6 +27,9 @@ import java.util.stream.StreamSupport;
  * registry, so manifests that were once made or received are remembered here.
  */
 final class EngineImages {
+
+  /** Engines take a name such as {@code db} for the beginning of an id, and anybody can make an image with such an id. */
+  private static final Pattern LIKE_AN_ID = Pattern.compile("[0-9a-f]{1,11}");
 
   private final Engine engine;
   private final SavedImages saved;
@@ -46,7 +54,7 @@ final class EngineImages {
   /** Finds an image by an id, a name with a tag, or a digest, which then counts alone. */
   Optional<JsonNode> find(String reference) {
     String digest = reference.substring(reference.indexOf('@') + 1);
-    Optional<JsonNode> named = inspect(reference);
+    Optional<JsonNode> named = inspect(LIKE_AN_ID.matcher(reference).matches() ? reference + ":latest" : reference);
     if (named.isPresent() || !Part.isDigest(digest)) {
       return named;
     }
@@ -83,6 +91,21 @@ final class EngineImages {
     image.path("RepoDigests").forEach(name -> names.add(name.asText()));
     names.removeIf(name -> name.startsWith("<none>") || PassingName.isOne(name));
     return names;
+  }
+
+  /** An image that was only given the name of another repository is not known there. An id or a digest is no name. */
+  boolean isFromRegistry(String reference, JsonNode image) {
+    return registryNames(image).stream().anyMatch(name ->
+        reference.startsWith("sha256:") || ImageName.of(name).isOfRepository(ImageName.of(reference)));
+  }
+
+  /** When an inspected image was built; the epoch if it does not say. */
+  static Instant created(JsonNode image) {
+    try {
+      return OffsetDateTime.parse(image.path("Created").asText()).toInstant();
+    } catch (DateTimeException unknown) {
+      return Instant.EPOCH;
+    }
   }
 
   /** The digests by which registries know an image. */

@@ -12,14 +12,11 @@ import io.swarmd.api.v1.StoredImage;
 import io.swarmd.images.Manifest;
 import io.swarmd.images.Part;
 import io.swarmd.images.ReceivedParts;
-import io.swarmd.model.image.ImageName;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.time.DateTimeException;
 import java.time.Duration;
-import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -85,8 +82,8 @@ final class EngineOffer implements OfferedImages {
     ImageDescription.Builder described = ImageDescription.newBuilder().setReference(request.getReference())
         .setId(EngineImages.id(image)).setOs(image.path("Os").asText()).setArchitecture(image.path("Architecture").asText())
         .setVariant(image.path("Variant").asText()).addAllRegistryNames(images.registryNames(image))
-        .setFromRegistry(isFromRegistry(request.getReference(), images.registryNames(image)))
-        .setCreatedSeconds(created(image.path("Created").asText()));
+        .setFromRegistry(images.isFromRegistry(request.getReference(), image)).addAllNames(EngineImages.names(image))
+        .setCreatedSeconds(Math.max(0, EngineImages.created(image).getEpochSecond()));
     if (request.getBrief()) {
       images.digests(image).stream().sorted().findFirst()
           .or(() -> images.saved().known(EngineImages.id(image)).map(Manifest::digest)).ifPresent(described::setDigest);
@@ -97,22 +94,8 @@ final class EngineOffer implements OfferedImages {
         .setManifest(ByteString.copyFromUtf8(manifest.text())).setSize(size(manifest, image)).build();
   }
 
-  /** An image that was only given the name of another repository is not known there. An id or a digest is no name. */
-  private static boolean isFromRegistry(String reference, Set<String> registryNames) {
-    return registryNames.stream().anyMatch(name ->
-        reference.startsWith("sha256:") || ImageName.of(name).isOfRepository(ImageName.of(reference)));
-  }
-
   private static long size(Manifest manifest, JsonNode image) {
     return manifest.isIndex() ? image.path("Size").asLong() : manifest.parts().stream().mapToLong(Part::size).sum();
-  }
-
-  private static long created(String time) {
-    try {
-      return Math.max(0, OffsetDateTime.parse(time).toEpochSecond());
-    } catch (DateTimeException unknown) {
-      return 0;
-    }
   }
 
   /** Parts that came from another node are handed on before the Engine has the image. */

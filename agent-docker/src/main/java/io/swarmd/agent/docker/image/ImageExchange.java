@@ -3,6 +3,7 @@ package io.swarmd.agent.docker.image;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.plugin.EngineNames;
+import io.swarmd.agent.docker.request.ImageReference;
 import io.swarmd.agent.image.ClusterImages;
 import io.swarmd.agent.image.OfferedImages;
 import io.swarmd.api.v1.FindImageRequest;
@@ -36,6 +37,7 @@ public final class ImageExchange implements AutoCloseable {
 
   private final Engine engine;
   private final EngineImages images;
+  private final LocalNames names;
   private final ReceivedParts received;
   private final ReadPermits permits = new ReadPermits();
   private final ScheduledExecutorService sweeper =
@@ -53,6 +55,7 @@ public final class ImageExchange implements AutoCloseable {
     this.engine = engine;
     this.images = new EngineImages(engine, new SavedImages(
         directory.resolve("saved"), id -> engine.open("/images/" + id + "/get").getBody(), InstantSource.system()));
+    this.names = new LocalNames(images);
     this.received = new ReceivedParts(directory.resolve("received"), InstantSource.system());
     sweeper.scheduleWithFixedDelay(this::sweep, SWEEP.toSeconds(), SWEEP.toSeconds(), TimeUnit.SECONDS);
   }
@@ -93,6 +96,15 @@ public final class ImageExchange implements AutoCloseable {
     return Optional.of(image.getId()).filter(id -> !id.isEmpty()).flatMap(images::inspect).map(EngineImages::id)
         .or(() -> image.getManifest().isEmpty() ? Optional.empty()
             : images.idOf(new Manifest(image.getMediaType(), image.getManifest().toStringUtf8())));
+  }
+
+  /**
+   * Names an image for a task, and returns the name to create its container by.
+   *
+   * @param offered what another node said of the image; empty if this node had it already
+   */
+  public String name(String id, ImageReference wanted, Optional<ImageDescription> offered) {
+    return names.give(id, wanted, offered);
   }
 
   ClusterImages cluster() {

@@ -1,0 +1,60 @@
+package io.swarmd.agent.docker.image;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.swarmd.agent.docker.request.ImageReference;
+import io.swarmd.api.v1.ImageDescription;
+import io.swarmd.model.image.ImageName;
+import java.util.Optional;
+
+/**
+ * Names the images of tasks in the node's Engine, which cannot give an image a digest (dispatch sheet, 13.5). Other services
+ * follow tags, and anybody may write any tag before a digest. So a spec alone never gives an image its tag. Thread-safe.
+ */
+final class LocalNames {
+
+  private static final int SHORT_ID = 12;
+  /** A tag has 128 characters at most, with the id. */
+  private static final int KEPT_OF_TAG = 100;
+
+  private final EngineImages images;
+
+  LocalNames(EngineImages images) {
+    this.images = images;
+  }
+
+  /**
+   * Returns a name that the image has now.
+   *
+   * @param offered what another node said of the image; empty if this node had it already
+   */
+  synchronized String give(String id, ImageReference wanted, Optional<ImageDescription> offered) {
+    String tag = ImageName.of(wanted.text()).tag();
+    String plain = wanted.repository() + ":" + tag;
+    Optional<JsonNode> holder = tag.isEmpty() ? Optional.empty() : images.inspect(plain);
+    if (holder.map(EngineImages::id).filter(id::equals).isPresent()) {
+      return plain;
+    }
+    boolean getsTag = !tag.isEmpty() && offered.filter(image -> isCalled(image, plain)).isPresent()
+        && (holder.isEmpty() || replaces(id, wanted, offered.get(), holder.get()));
+    String given = getsTag ? tag : tagWithId(tag, id);
+    images.name(id, wanted.repository(), given);
+    return wanted.repository() + ":" + given;
+  }
+
+  private static boolean isCalled(ImageDescription image, String name) {
+    return image.getNamesList().stream().map(ImageName::of).anyMatch(ImageName.of(name)::equals);
+  }
+
+  /** The source's tag may be outdated. Only a registry moves a tag to an older image, as in a pull. */
+  private boolean replaces(String id, ImageReference wanted, ImageDescription offered, JsonNode holder) {
+    return !wanted.isPinned() && offered.getFromRegistry() && images.isFromRegistry(wanted.text(), holder)
+        || images.inspect(id).filter(image -> EngineImages.created(image).isAfter(EngineImages.created(holder))).isPresent();
+  }
+
+  /** With the word sha256 in it, this is not mistaken for a tag that ends in a commit's hash. */
+  private static String tagWithId(String tag, String id) {
+    String hex = id.substring(id.indexOf(':') + 1);
+    return (tag.isEmpty() ? "" : tag.substring(0, Math.min(tag.length(), KEPT_OF_TAG)) + "-") + "sha256-"
+        + hex.substring(0, SHORT_ID);
+  }
+}
