@@ -19,6 +19,8 @@ import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.scaling.AskedCount;
+import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Table;
@@ -128,6 +130,55 @@ class UpdateTest {
     rig.update(Table.SERVICE, "s", service -> withReplicas(service, 3)).settle();
     assertThat(rig.unitsSeen()).isEqualTo(1);
     assertThat(rig.service("s").hasUpdateStatus()).isFalse();
+  }
+
+  /** Four slots are scaled by load, and the update waits a minute after each. */
+  void givenScaledByLoad() {
+    given(4, service -> {
+      Service.Builder scaled = service.toBuilder();
+      scaled.getSpecBuilder().setUpdate(UpdateConfig.newBuilder().setParallelism(1).setDelay(WireTime.span(Duration.ofMinutes(1)))
+          .setMonitor(WireTime.span(Duration.ofMinutes(10))))
+          .getAnnotationsBuilder().putLabels("swarmd.scale.cpu", "70").putLabels(Scaling.MAX, "9");
+      return scaled.build();
+    });
+    newImage();
+    agentsActUntilQuiet(TaskState.RUNNING);
+  }
+
+  void scalerSets(long count) {
+    rig.update(Table.SERVICE, "s", service -> service.toBuilder().setSpec(AskedCount.withCount(service.getSpec(), count)).build())
+        .settle();
+    agentsActUntilQuiet(TaskState.RUNNING);
+  }
+
+  void passMinutes(int minutes) {
+    for (int passed = 0; passed < minutes; passed++) {
+      rig.pass(Duration.ofMinutes(1));
+      agentsActUntilQuiet(TaskState.RUNNING);
+    }
+  }
+
+  @Test
+  void scalingByLoadKeepsTheDelayOfAnUpdate() {
+    givenScaledByLoad();
+    scalerSets(5);
+    assertThat(newTasks()).extracting(Task::getSlot).containsExactly(1L, 5L);
+
+    scalerSets(2);
+    passMinutes(15);
+    assertThat(rig.wanted("s")).hasSize(2).isEqualTo(newTasks());
+    assertThat(state()).isEqualTo(UpdateState.COMPLETED);
+  }
+
+  @Test
+  void scalingByLoadKeepsTheNewTasksMonitored() {
+    givenScaledByLoad();
+    passMinutes(5);
+    scalerSets(5);
+    assertThat(state()).isEqualTo(UpdateState.UPDATING);
+
+    rig.report(newTasks().getFirst().getId(), TaskState.FAILED).settle();
+    assertThat(state()).isEqualTo(UpdateState.PAUSED);
   }
 
   @Test

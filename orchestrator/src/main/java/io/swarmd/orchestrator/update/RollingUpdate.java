@@ -4,6 +4,8 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.model.scaling.AskedCount;
+import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.update.UpdateRule;
 import java.time.Instant;
@@ -76,7 +78,13 @@ final class RollingUpdate {
   }
 
   boolean isTo(ServiceSpec other) {
-    return spec.equals(other);
+    return isSameUpdate(spec, other);
+  }
+
+  /** A step of scaling by load is no update, so it does not end one (orchestration sheet, 22.4.1). */
+  static boolean isSameUpdate(ServiceSpec one, ServiceSpec other) {
+    return one.equals(other) || one.hasReplicated() && Scaling.isSet(one.getAnnotations())
+        && AskedCount.withCount(one, other.getReplicated().getReplicas()).equals(other);
   }
 
   /**

@@ -397,7 +397,7 @@ public final class UpdateSupervisor {
     }
 
     void want(Service service, StatusChange change) {
-      want(service.getId(), service.getSpec()::equals, change);
+      want(service.getId(), spec -> RollingUpdate.isSameUpdate(service.getSpec(), spec), change);
     }
 
     void want(String serviceId, RollingUpdate update, StatusChange change) {
