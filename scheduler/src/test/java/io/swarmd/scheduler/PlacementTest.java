@@ -181,6 +181,18 @@ class PlacementTest {
   }
 
   @Test
+  void eachSetOfABlueGreenUpdateHasTheMostPerNode() {
+    cluster.put(Table.NODE, nodes(2));
+    cluster.put(Table.TASK, IntStream.range(0, 9).mapToObj(i -> pending("a" + i, "s",
+        spec -> spec.getPlacementBuilder().setMaxReplicas(1)).toBuilder().setTaskSet(2 - i % 3).build()).toArray(Task[]::new))
+        .settle();
+    for (String node : new String[] {"n1", "n2"}) {
+      assertThat(cluster.state().find(Index.TASK_BY_NODE, node)).extracting(Task::getTaskSet)
+          .containsExactlyInAnyOrder(0L, 1L, 2L);
+    }
+  }
+
+  @Test
   @Tag("scheduling-29")
   @Tag("scheduling-30")
   void aHostPortIsGivenOncePerNodeAndProtocol() {

@@ -1,13 +1,17 @@
 package io.swarmd.orchestrator.rollout;
 
 import io.swarmd.api.Node;
+import io.swarmd.api.Platform;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.Rollout;
 import io.swarmd.model.constraint.ServiceConstraints;
+import io.swarmd.model.container.SettingNeed;
 import io.swarmd.model.drift.TaskDrift;
+import io.swarmd.model.engine.EngineNeed;
 import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.platform.PlatformMatch;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.rollout.RolloutText;
 import io.swarmd.model.rollout.SlotVersions;
@@ -23,7 +27,10 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -55,7 +62,7 @@ record TrialSlots(Rollout.Trial trial, long all, long wanted, long up, List<Task
       trial.setSlots(trial.getSlots() == 0 ? all : trial.getSlots());
       wanted = policy.canaries().orElseThrow().of(Math.min(all, trial.getSlots()));
       if (global) {
-        chooseNodes(trial, nodes, wanted);
+        wanted = chooseNodes(trial, present, nodes, tasks, wanted);
       } else {
         chooseSlots(trial, tasks.stream().filter(task -> task.getTaskSet() == stored.getRollout().getServingSet()), all, wanted);
       }
@@ -73,15 +80,44 @@ record TrialSlots(Rollout.Trial trial, long all, long wanted, long up, List<Task
 
   private static List<Node> nodes(Service service, StoreView view) {
     ServiceConstraints constraints = ServiceConstraints.of(service.getSpec().getTask()).and(Teams.constraints(service, view));
-    return view.all(Table.NODE).stream().filter(node -> NodeFitness.holdsGlobalTasks(node) && constraints.met(node)).toList();
+    List<Node> allowed =
+        view.all(Table.NODE).stream().filter(node -> NodeFitness.holdsGlobalTasks(node) && constraints.met(node)).toList();
+    List<Node> able = allowed.stream().filter(canRun(service)).toList();
+    // If no node can, a canary waits and says why.
+    return able.isEmpty() ? allowed : able;
   }
 
-  /** A paused node gets no new task. If it is a canary already, it stays one, as it keeps the task it has. */
-  private static void chooseNodes(Rollout.Trial.Builder trial, List<Node> nodes, long count) {
-    Set<String> ids = nodes.stream().map(Node::getId).collect(Collectors.toSet());
-    List<String> chosen = choose(trial.getCanaryNodesList().stream().filter(ids::contains),
-        nodes.stream().filter(node -> !NodeFitness.paused(node)).map(Node::getId).sorted().toList(), count);
+  /** A global service has a task also on a node that lacks its platform, an Engine or a device. That task waits for good. */
+  private static Predicate<Node> canRun(Service service) {
+    List<Platform> platforms = service.getSpec().getTask().getPlacement().getPlatformsList();
+    boolean needsEngine = EngineNeed.of(service.getSpec().getTask()).isPresent();
+    Optional<SettingNeed> settings = SettingNeed.of(service.getSpec().getAnnotations());
+    return node -> (platforms.isEmpty() || PlatformMatch.matchesAny(platforms, node))
+        && (!needsEngine || EngineNeed.isMetBy(node.getDescription()))
+        && settings.flatMap(need -> need.missingOn(node.getDescription())).isEmpty();
+  }
+
+  /**
+   * A paused node gets no new task. It stays a canary only if it has left the promoted version, as it keeps the task it has.
+   * Nodes that have refused every task of the service come last, and the trial does not wait for them.
+   *
+   * @return how many canaries have to run; at least one, so that no version passes untried
+   */
+  private static long chooseNodes(Rollout.Trial.Builder trial, Service service, List<Node> nodes, List<Task> tasks, long count) {
+    Map<String, Node> byId = nodes.stream().collect(Collectors.toMap(Node::getId, node -> node));
+    Map<String, List<Task>> onNode = tasks.stream().collect(Collectors.groupingBy(Task::getNodeId));
+    TaskDrift fromPromoted = new TaskDrift(SlotVersions.previous(service, 0), id -> Optional.ofNullable(byId.get(id)));
+    Predicate<String> active = id -> !NodeFitness.paused(byId.get(id));
+    Predicate<String> changed = id -> onNode.getOrDefault(id, List.of()).stream()
+        .anyMatch(task -> TaskStates.wanted(task) && TaskStates.onAgent(task) && fromPromoted.dirty(task));
+    Predicate<String> refuses = id -> onNode.containsKey(id)
+        && onNode.get(id).stream().allMatch(task -> TaskStates.unassigned(task) && !task.getStatus().getErr().isEmpty());
+    List<String> chosen = choose(trial.getCanaryNodesList().stream().filter(byId::containsKey).filter(active.or(changed)),
+        byId.keySet().stream().filter(active)
+            .sorted(Comparator.<String, Boolean>comparing(refuses::test).thenComparing(Comparator.naturalOrder())).toList(),
+        count);
     trial.clearCanaryNodes().addAllCanaryNodes(chosen);
+    return Math.max(1, chosen.stream().filter(refuses.negate()).count());
   }
 
   /** While slots are still being filled, a canary without a task may get one yet. */

@@ -361,17 +361,18 @@ public final class Filters {
     }
   }
 
-  /** The node runs fewer tasks of the service than the most per node. */
-  private record MaxReplicasFilter(String serviceId, long maxReplicas) implements Filter {
+  /** The node runs fewer tasks of the service than the most per node. Each set of a blue-green update has that many. */
+  private record MaxReplicasFilter(String serviceId, long taskSet, long maxReplicas) implements Filter {
 
     static Optional<MaxReplicasFilter> of(Task task) {
       long maxReplicas = task.getSpec().getPlacement().getMaxReplicas();
-      return maxReplicas == 0 ? Optional.empty() : Optional.of(new MaxReplicasFilter(task.getServiceId(), maxReplicas));
+      return maxReplicas == 0 ? Optional.empty()
+          : Optional.of(new MaxReplicasFilter(task.getServiceId(), task.getTaskSet(), maxReplicas));
     }
 
     @Override
     public boolean passes(Host host) {
-      return Long.compareUnsigned(host.activeOf(serviceId), maxReplicas) < 0;
+      return Long.compareUnsigned(host.activeOf(serviceId, taskSet), maxReplicas) < 0;
     }
 
     @Override
@@ -381,7 +382,7 @@ public final class Filters {
 
     @Override
     public String detail(Host host) {
-      return "runs " + host.activeOf(serviceId) + " of at most " + Long.toUnsignedString(maxReplicas);
+      return "runs " + host.activeOf(serviceId, taskSet) + " of at most " + Long.toUnsignedString(maxReplicas);
     }
 
     /** SwarmKit has this text, and clients may look for it. */

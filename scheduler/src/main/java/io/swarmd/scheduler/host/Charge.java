@@ -16,17 +16,17 @@ import java.util.List;
  * @param preset whether the task was created for this node, as tasks of global services are
  */
 public record Charge(String taskId, String serviceId, Resources reserved, List<GenericResource> assigned,
-    List<PortNumber> hostPorts, boolean active, boolean preset, long slot) {
+    List<PortNumber> hostPorts, boolean active, boolean preset, long slot, long taskSet) {
 
   /** For a task without a slot. */
   public Charge(String taskId, String serviceId, Resources reserved, List<GenericResource> assigned, List<PortNumber> hostPorts,
       boolean active, boolean preset) {
-    this(taskId, serviceId, reserved, assigned, hostPorts, active, preset, 0);
+    this(taskId, serviceId, reserved, assigned, hostPorts, active, preset, 0, 0);
   }
 
   public static Charge of(Task task, boolean preset) {
     return new Charge(task.getId(), task.getServiceId(), Available.reservedBy(task.getSpec()),
         task.getAssignedGenericResourcesList(), PortNumber.onHost(task.getEndpoint()),
-        TaskStates.desired(task) <= TaskState.COMPLETE_VALUE, preset, task.getSlot());
+        TaskStates.desired(task) <= TaskState.COMPLETE_VALUE, preset, task.getSlot(), task.getTaskSet());
   }
 }

@@ -19,6 +19,8 @@ public final class Host implements NodeRanking.Usage {
   private final int ordinal;
   private final Map<String, Charge> charges = new HashMap<>();
   private final Map<String, Integer> activeByService = new HashMap<>();
+  /** By service and set. Only blue-green updates make other sets than 0, so that one is left out. */
+  private final Map<String, Map<Long, Integer>> activeInLaterSets = new HashMap<>();
   private final Map<PortNumber, Integer> portUsers = new HashMap<>();
   private final RecentFailures failures = new RecentFailures();
   private Node node;
@@ -82,6 +84,15 @@ public final class Host implements NodeRanking.Usage {
   @Override
   public int activeOf(String serviceId) {
     return activeByService.getOrDefault(serviceId, 0);
+  }
+
+  /** The active tasks in one set of the service. */
+  public int activeOf(String serviceId, long taskSet) {
+    Map<Long, Integer> later = activeInLaterSets.getOrDefault(serviceId, Map.of());
+    if (taskSet != 0) {
+      return later.getOrDefault(taskSet, 0);
+    }
+    return activeOf(serviceId) - (later.isEmpty() ? 0 : later.values().stream().mapToInt(Integer::intValue).sum());
   }
 
   public boolean portTaken(PortNumber port) {
@@ -157,8 +168,16 @@ public final class Host implements NodeRanking.Usage {
   private void countActive(Charge charge, int by) {
     if (charge.active()) {
       active += by;
-      activeByService.merge(charge.serviceId(), by, (count, more) -> count + more == 0 ? null : count + more);
+      activeByService.merge(charge.serviceId(), by, Host::sumOrNone);
+      if (charge.taskSet() != 0) {
+        activeInLaterSets.computeIfAbsent(charge.serviceId(), id -> new HashMap<>()).merge(charge.taskSet(), by, Host::sumOrNone);
+        activeInLaterSets.remove(charge.serviceId(), Map.of());
+      }
     }
+  }
+
+  private static Integer sumOrNone(int count, int more) {
+    return count + more == 0 ? null : count + more;
   }
 
   private void recount() {

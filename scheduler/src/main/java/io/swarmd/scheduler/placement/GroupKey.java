@@ -13,11 +13,11 @@ import java.util.List;
  * @param gpuSlot the slot of a task that may have the GPUs of the one it replaces; else 0
  */
 public record GroupKey(String serviceId, long specVersion, TaskSpec spec, List<PortNumber> hostPorts,
-    List<String> networks, long gpuSlot) {
+    List<String> networks, long gpuSlot, long taskSet) {
 
   /** For tasks without GPUs. */
   public GroupKey(String serviceId, long specVersion, TaskSpec spec, List<PortNumber> hostPorts, List<String> networks) {
-    this(serviceId, specVersion, spec, hostPorts, networks, 0);
+    this(serviceId, specVersion, spec, hostPorts, networks, 0, 0);
   }
 
   public static GroupKey of(Task task) {
@@ -25,13 +25,13 @@ public record GroupKey(String serviceId, long specVersion, TaskSpec spec, List<P
         .map(attachment -> attachment.getNetwork().getDriverState().getName()).toList();
     return new GroupKey(task.getServiceId(), task.getSpecVersion().getIndex(), task.getSpec(),
         PortNumber.onHost(task.getEndpoint()), networks,
-        TaskGpus.counted(task.getServiceAnnotations()).isEmpty() ? 0 : task.getSlot());
+        TaskGpus.counted(task.getServiceAnnotations()).isEmpty() ? 0 : task.getSlot(), task.getTaskSet());
   }
 
   @Override
   public boolean equals(Object other) {
     return other instanceof GroupKey key && serviceId.equals(key.serviceId) && specVersion == key.specVersion
-        && gpuSlot == key.gpuSlot && (spec == key.spec || spec.equals(key.spec))
+        && gpuSlot == key.gpuSlot && taskSet == key.taskSet && (spec == key.spec || spec.equals(key.spec))
         && hostPorts.equals(key.hostPorts) && networks.equals(key.networks);
   }
 

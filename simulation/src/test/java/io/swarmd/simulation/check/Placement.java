@@ -115,7 +115,7 @@ final class Placement {
   private static Optional<String> replicas(Task task, Node node, List<Task> there) {
     long most = task.getSpec().getPlacement().getMaxReplicas();
     long active = there.stream().filter(other -> other.getServiceId().equals(task.getServiceId())
-        && TaskStates.desired(other) <= TaskState.COMPLETE_VALUE).count();
+        && other.getTaskSet() == task.getTaskSet() && TaskStates.desired(other) <= TaskState.COMPLETE_VALUE).count();
     return most > 0 && active >= most
         ? Optional.of("node " + node.getId() + " has " + active + " tasks of the service") : Optional.empty();
   }
