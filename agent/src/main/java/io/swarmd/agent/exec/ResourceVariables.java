@@ -38,8 +38,9 @@ public final class ResourceVariables {
 
   /** The variables by which the libraries of NVIDIA and AMD keep a process to its GPUs (dispatch sheet, 5.10). */
   public static Map<String, String> ofGpus(Task task, NodeDescription node) {
-    List<String> ids = Stream.concat(TaskGpus.of(task).stream(), ContainerSetting.GPUS.in(task.getServiceAnnotations())
-        .orElse(List.of()).stream().flatMap(request -> request.ids().stream())).distinct().toList();
+    Stream<String> shared =
+        ContainerSetting.GPUS.in(task.getServiceAnnotations()).orElse(List.of()).stream().flatMap(gpus -> gpus.ids().stream());
+    List<String> ids = Stream.concat(TaskGpus.asDevices(task, () -> NodeDevices.of(node)).stream(), shared).distinct().toList();
     if (ids.isEmpty() || ids.contains("all")) {
       return Map.of();
     }

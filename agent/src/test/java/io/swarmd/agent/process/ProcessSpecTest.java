@@ -25,6 +25,7 @@ import io.swarmd.api.SecretReference;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.model.container.NodeDevices;
+import io.swarmd.model.resource.GenericResources;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,13 @@ class ProcessSpecTest {
     task.getServiceAnnotationsBuilder().putLabels("swarmd.gpus", "1");
     assertThat(ProcessSpec.of(task.build(), node.build(), Namespaces.NONE, false).environment()).containsEntry(variable, "0")
         .doesNotContainKey(other);
+  }
+
+  @Test
+  void aReservedGpuThatTheNodeDidNotFindIsOnlyNamed() {
+    Task task = with(assigned("a"), ContainerSpec.newBuilder().setImage("host").addCommand("true").build()).toBuilder()
+        .addAssignedGenericResources(GenericResources.named("gpu", "blue")).build();
+    assertThat(spec(task).environment()).containsExactly(Map.entry("DOCKER_RESOURCE_GPU", "blue"));
   }
 
   @Test

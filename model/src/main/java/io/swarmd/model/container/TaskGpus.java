@@ -8,6 +8,7 @@ import io.swarmd.model.container.NodeDevices.Gpu;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Which GPUs a task has for itself (scheduling sheet, 2.9). They are the named generic resources of the kind {@code gpu}. */
 public final class TaskGpus {
@@ -19,6 +20,16 @@ public final class TaskGpus {
   /** The ids of those that the scheduler gave to the task. */
   public static List<String> of(Task task) {
     return ids(task.getAssignedGenericResourcesList());
+  }
+
+  /**
+   * The ids of those that the task gets as devices. Unless the label {@code swarmd.gpus} asked for them, a name that the node did
+   * not find itself is only for {@code DOCKER_RESOURCE_GPU}, as in SwarmKit: users may give any name.
+   */
+  public static List<String> asDevices(Task task, Supplier<NodeDevices> node) {
+    List<String> ids = of(task);
+    return ids.isEmpty() || !counted(task.getServiceAnnotations()).isEmpty() ? ids
+        : ids.stream().filter(id -> node.get().gpu(id).isPresent()).toList();
   }
 
   /** The ids of the GPUs among generic resources. */

@@ -39,7 +39,7 @@ final class DeviceRequests {
     DeviceRequests requests = new DeviceRequests(node);
     ContainerSetting.DEVICES.in(task.getServiceAnnotations()).ifPresent(requests.devices::addAll);
     List<GpuRequest> labelled = ContainerSetting.GPUS.in(task.getServiceAnnotations()).orElse(List.of());
-    List<String> assigned = TaskGpus.of(task);
+    List<String> assigned = TaskGpus.asDevices(task, () -> node);
     labelled.stream().filter(request -> assigned.isEmpty() || !request.isCounted()).forEach(requests::addAsWritten);
     requests.addAssigned(assigned, labelled.stream().filter(GpuRequest::isCounted).toList());
     requests.writeTo(host);
@@ -56,12 +56,8 @@ final class DeviceRequests {
   }
 
   private void addAssigned(List<String> ids, List<GpuRequest> counted) {
-    List<String> left = addDirectly(ids, PLAIN);
-    // Names that a user gave to GPUs of no known driver are only for DOCKER_RESOURCE_GPU, as in SwarmKit.
-    if (!counted.isEmpty() || node.gpus().stream().anyMatch(gpu -> gpu.vendor().equals(Gpu.NVIDIA))) {
-      GpuRequest asked = counted.stream().filter(request -> !request.driver().equals(Gpu.AMD)).findFirst().orElse(PLAIN);
-      ask(asked, Gpu.NVIDIA, left);
-    }
+    GpuRequest asked = counted.stream().filter(request -> !request.driver().equals(Gpu.AMD)).findFirst().orElse(PLAIN);
+    ask(asked, Gpu.NVIDIA, addDirectly(ids, PLAIN));
   }
 
   /** Adds the GPUs that CDI knows and those of AMD, and returns the others. */

@@ -85,7 +85,10 @@ class LabelSettingsTest {
       "nvidia.com/gpu=0 nvidia.com/gpu=1 | device=all | `` | cdi ['nvidia.com/gpu=0','nvidia.com/gpu=1']",
       "nvidia.com/gpu=0 nvidia.com/gpu=GPU-a | `` | GPU-a | cdi ['nvidia.com/gpu=GPU-a']",
       "/dev/nvidia0 /dev/nvidia1 | all,capabilities=video | 0 1 | nvidia ['0','1'] [['gpu','video']]",
-      "/dev/nvidia0 /dev/nvidia1 | `` | GPU-a | nvidia ['GPU-a'] [['gpu']]",
+      "/dev/nvidia0 /dev/nvidia1 | 1 | GPU-a | nvidia ['GPU-a'] [['gpu']]",
+      "/dev/nvidia0 /dev/nvidia1 | `` | blue 1 | nvidia ['1'] [['gpu']]",
+      "/dev/nvidia0 | `` | blue | ``",
+      "nvidia.com/gpu=0 | `` | blue | ``",
       "/dev/kfd /dev/dri/renderD128 /dev/dri/renderD129 | 1 | 1 | /dev/kfd /dev/dri/renderD129",
       "/dev/kvm | `` | mine | ``"})
   void theGpusOfATaskAreAskedForAsTheNodeHasThem(String has, String label, String assigned, String asked) {
