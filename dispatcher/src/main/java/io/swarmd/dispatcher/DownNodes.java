@@ -11,7 +11,9 @@ import io.swarmd.store.Table;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -29,6 +31,8 @@ final class DownNodes {
   private final DispatcherContext context;
   private final WriteQueue<Orphaning.Lost> taskWrites;
   private final Map<String, Timer> timers = new HashMap<>();
+  /** The nodes whose time is over. They may still have tasks that hold the data of a slot. */
+  private final Set<String> overdue = new LinkedHashSet<>();
 
   DownNodes(DispatcherContext context, WriteQueue<Orphaning.Lost> taskWrites) {
     this.context = context;
@@ -50,11 +54,27 @@ final class DownNodes {
     remove(nodeId);
     Duration passed = Duration.between(since, context.environment().now());
     Duration left = context.settings().orphanAfter().minus(passed.isNegative() ? Duration.ZERO : passed);
-    timers.put(nodeId, context.loop().schedule(left, () -> orphanTasks(nodeId)));
+    timers.put(nodeId, context.loop().schedule(left, () -> {
+      overdue.add(nodeId);
+      orphanTasks(nodeId);
+    }));
+  }
+
+  /** Call this when a node may no longer be the home of a slot: a task that was spared there is orphaned now. */
+  void lookAgain(String nodeId) {
+    if (overdue.contains(nodeId) && !timers.containsKey(nodeId)) {
+      timers.put(nodeId, context.loop().schedule(Duration.ZERO, () -> orphanTasks(nodeId)));
+    }
+  }
+
+  /** Call this when changes were missed. */
+  void lookAgain() {
+    overdue.forEach(this::lookAgain);
   }
 
   /** Forgets a node that returned or was removed. */
   void remove(String nodeId) {
+    overdue.remove(nodeId);
     Timer timer = timers.remove(nodeId);
     if (timer != null) {
       timer.cancel();

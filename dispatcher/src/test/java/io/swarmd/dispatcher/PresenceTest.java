@@ -8,8 +8,11 @@ import io.swarmd.api.NodeStatus;
 import io.swarmd.api.SessionMessage;
 import io.swarmd.api.TaskState;
 import io.swarmd.dispatcher.stream.Refusal.Reason;
+import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.store.Table;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -117,6 +120,26 @@ class PresenceTest {
     assertThat(fixture.state("t-running")).isEqualTo(TaskState.ORPHANED);
     assertThat(fixture.task("t-running").getStatus().getMessage()).isEqualTo("running");
     assertThat(fixture.state("t-complete")).isEqualTo(TaskState.COMPLETE);
+  }
+
+  @Test
+  void aTaskWithTheDataOfItsSlotIsGivenUpOnceTheSlotLetsGo() {
+    SlotHome first = new SlotHome("db", 1, "n1", "n1");
+    SlotHome second = new SlotHome("db", 2, "n1", "n1");
+    fixture.commit(SlotHome.EXTENSION, first.resource(Optional.empty()), second.resource(Optional.empty()),
+        Samples.task("db1", "n1", TaskState.RUNNING).toBuilder().setServiceId("db").setSlot(1).build(),
+        Samples.task("db2", "n1", TaskState.RUNNING).toBuilder().setServiceId("db").setSlot(2).build());
+    fixture.environment.runFor(Duration.ofHours(25));
+    assertThat(fixture.state("db1")).isEqualTo(TaskState.RUNNING);
+
+    fixture.commit(first.forgotten().resource(Optional.empty()));
+    fixture.environment.runFor(Duration.ofSeconds(1));
+    assertThat(fixture.state("db1")).isEqualTo(TaskState.ORPHANED);
+    assertThat(fixture.state("db2")).isEqualTo(TaskState.RUNNING);
+
+    fixture.store.delete(Table.RESOURCE, SlotHome.id("db", 2));
+    fixture.environment.runFor(Duration.ofSeconds(1));
+    assertThat(fixture.state("db2")).isEqualTo(TaskState.ORPHANED);
   }
 
   @Test
