@@ -27,6 +27,7 @@ import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
 import io.swarmd.model.expansion.PayloadTemplates;
 import io.swarmd.model.expansion.TaskTemplates;
+import io.swarmd.model.sticky.Sticky;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -178,13 +179,20 @@ public final class DockerExecutor implements TaskExecutor {
   /** Waits for an Engine that is still starting. Fails if an Engine that has answered before does not answer in time. */
   @Override
   public CompletableFuture<NodeDescription> describe() {
-    return engineInfo.ask().thenApply(described -> {
+    return engineInfo.ask().thenApply(this::withCopying).thenApply(described -> {
       names = context.plugin().isPresent() ? EngineNames.of(engine.address()) : names;
       if (description.equals(NodeDescription.getDefaultInstance())) {
         description = described;
       }
       return described;
     });
+  }
+
+  private NodeDescription withCopying(NodeDescription described) {
+    NodeDescription.Builder node = described.toBuilder();
+    node.getEngineBuilder().removeLabels(Sticky.COPIES_LABEL);
+    volumes().ifPresent(offered -> node.getEngineBuilder().putLabels(Sticky.COPIES_LABEL, "true"));
+    return node.build();
   }
 
   @Override

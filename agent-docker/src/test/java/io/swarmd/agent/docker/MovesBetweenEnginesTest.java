@@ -12,11 +12,13 @@ import io.swarmd.agent.engine.Folder;
 import io.swarmd.agent.engine.Machine;
 import io.swarmd.agent.move.OtherNodesVolumes;
 import io.swarmd.api.Mount;
+import io.swarmd.api.Node;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.ReadVolumeRequest;
 import io.swarmd.api.v1.SlotVolume;
 import io.swarmd.api.v1.VolumeCall;
+import io.swarmd.model.sticky.Sticky;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -66,6 +68,7 @@ class MovesBetweenEnginesTest implements OtherNodesVolumes {
   private final String volume = "data" + ++made;
   private volatile Function<byte[], InputStream> way = ByteArrayInputStream::new;
   private volatile boolean storedElsewhere;
+  private volatile String dataId = "first";
 
   @BeforeAll
   static void startEngines() throws IOException {
@@ -125,7 +128,7 @@ class MovesBetweenEnginesTest implements OtherNodesVolumes {
     ByteArrayOutputStream parts = new ByteArrayOutputStream();
     executors.get(task.getCopyFromNodeId()).volumes().orElseThrow().send(VolumeCall.newBuilder().setTaskId(task.getId())
         .setNodeName(task.getCopyFromNodeId()).setVolume(SlotVolume.newBuilder().setName(volume)
-            .setServiceId(task.getServiceId()).setSlot(task.getSlot())).build(), parts);
+            .setServiceId(task.getServiceId()).setSlot(task.getSlot()).setDataId(dataId)).build(), parts);
     return way.apply(parts.toByteArray());
   }
 
@@ -284,6 +287,24 @@ class MovesBetweenEnginesTest implements OtherNodesVolumes {
     waits("a", assign("a", "b"), "this node has other data under that name");
     assertThat(in("a", "cat hard")).isEqualTo("later");
     assertThat(reads).hasValue(1);
+  }
+
+  @Test
+  void copyFromBeforeTheSlotWasForgottenIsNeverCopiedOver() {
+    String before = filled("a");
+    completes("b", assign("b", "a", "rm -r /etc/deep"));
+
+    dataId = "begun anew";
+    waits("a", assign("a", "b"), "this node has data from before the slot was forgotten: save it, then run");
+    assertThat(in("a", LIST)).isEqualTo(before);
+  }
+
+  @Test
+  void onlyANodeWithRecordsReportsThatItCopies() {
+    try (DockerExecutor without = DockerExecutor.open(ENGINES.get("a").address(), "without")) {
+      assertThat(Sticky.copies(Node.newBuilder().setDescription(without.describe().join()).build())).isFalse();
+    }
+    assertThat(Sticky.copies(Node.newBuilder().setDescription(executors.get("a").describe().join()).build())).isTrue();
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
+import io.swarmd.api.Resource;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.CheckOldCopyRequest;
@@ -30,6 +31,7 @@ import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.List;
+import java.util.Optional;
 
 /** The VolumeMoves service, on every manager. */
 public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBase {
@@ -62,7 +64,7 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
   static VolumeCall callFor(Task task, int mount, StoreView view) {
     if (task.getCopyFromNodeId().isEmpty() || TaskStates.desired(task) > TaskState.RUNNING_VALUE
         || TaskStates.observed(task) > TaskState.READY_VALUE) {
-      throw Status.PERMISSION_DENIED.withDescription("task " + task.getId() + " waits for no copy").asRuntimeException();
+      throw waitsForNoCopy(task);
     }
     Node source = view.get(Table.NODE, task.getCopyFromNodeId())
         .orElseThrow(() -> refusal("node " + task.getCopyFromNodeId() + ", which has it, was removed"));
@@ -71,7 +73,12 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
       throw refusal("node " + name + ", which has it, is down");
     }
     if (!Sticky.copies(source)) {
-      throw refusal("node " + name + ", which has it, is a Docker Engine without swarmd");
+      throw refusal("node " + name + ", which has it, has no swarmd that could send it");
+    }
+    // The slot may just have been forgotten. What the source has must not get the id of the slot's next data.
+    Optional<Resource> home = view.get(Table.RESOURCE, SlotHome.id(task.getServiceId(), task.getSlot()));
+    if (!SlotHome.nodeWithData(home).equals(Optional.of(source.getId()))) {
+      throw waitsForNoCopy(task);
     }
     List<Mount> mounts = TaskTemplates.expand(SlotVolumes.named(task).toBuilder().setNodeId(source.getId()).build(),
         source.getDescription()).getSpec().getContainer().getMountsList();
@@ -80,7 +87,12 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
           .asRuntimeException();
     }
     return VolumeCall.newBuilder().setTaskId(task.getId()).setNodeName(name).setVolume(SlotVolume.newBuilder()
-        .setName(mounts.get(mount).getSource()).setServiceId(task.getServiceId()).setSlot(task.getSlot())).build();
+        .setName(mounts.get(mount).getSource()).setServiceId(task.getServiceId()).setSlot(task.getSlot())
+        .setDataId(SlotHome.dataId(home.orElseThrow()))).build();
+  }
+
+  private static StatusRuntimeException waitsForNoCopy(Task task) {
+    return Status.PERMISSION_DENIED.withDescription("task " + task.getId() + " waits for no copy").asRuntimeException();
   }
 
   private static StatusRuntimeException refusal(String text) {
@@ -103,10 +115,12 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
 
   /**
    * Whether a node's copy is no longer needed. While the node with the data is lost, the old copy is all that is left. While the
-   * slot has a task on the asking node, its copy may be about to become the data.
+   * slot has a task on the asking node, its copy may be about to become the data. If the slot began anew since the copy was
+   * made, its node never got this data.
    */
   static boolean isStoredElsewhere(SlotVolume volume, String nodeId, StoreView view) {
-    return SlotHome.nodeWithData(view.get(Table.RESOURCE, SlotHome.id(volume.getServiceId(), volume.getSlot())))
+    return SlotHome.nodeWithData(view.get(Table.RESOURCE, SlotHome.id(volume.getServiceId(), volume.getSlot()))
+            .filter(stored -> SlotHome.dataId(stored).equals(volume.getDataId())))
         .filter(home -> !home.equals(nodeId)).flatMap(home -> view.get(Table.NODE, home))
         .filter(home -> home.getStatus().getState() == NodeStatus.State.READY).isPresent()
         && view.find(Index.TASK_BY_SLOT, Index.slotKey(volume.getServiceId(), volume.getSlot(), "")).stream()

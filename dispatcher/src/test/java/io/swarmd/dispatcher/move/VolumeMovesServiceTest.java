@@ -14,15 +14,18 @@ import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.Sticky;
+import io.swarmd.store.Table;
 import io.swarmd.store.simulated.StoreFixture;
-import java.util.Optional;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class VolumeMovesServiceTest {
 
   private static final SlotVolume VOLUME = SlotVolume.newBuilder().setName("data-2").setServiceId("service").setSlot(2).build();
+  private static final String HOME = SlotHome.id("service", 2);
 
-  private final StoreFixture store = StoreFixture.leading(new SimulatedEnvironment(1));
+  private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
+  private final StoreFixture store = StoreFixture.leading(environment);
 
   private static Node node(String id, NodeStatus.State state) {
     Node.Builder node = Node.newBuilder().setId(id).setStatus(NodeStatus.newBuilder().setState(state));
@@ -47,14 +50,25 @@ class VolumeMovesServiceTest {
     return VolumeMovesService.callFor(task.build(), mount, store.store().view()).getVolume();
   }
 
-  private boolean isOld(String node) {
-    return VolumeMovesService.isStoredElsewhere(VOLUME, node, store.store().view());
+  private boolean isOld(SlotVolume copy, String node) {
+    return VolumeMovesService.isStoredElsewhere(copy, node, store.store().view());
+  }
+
+  private void setHome(String nodeId) {
+    store.commit(new SlotHome("service", 2, nodeId, nodeId).resource(store.store().view().get(Table.RESOURCE, HOME)));
+  }
+
+  /** The copy that the node "old" keeps when it has sent its volume. */
+  private SlotVolume sent() {
+    store.commit(node("old", NodeStatus.State.READY), node("new", NodeStatus.State.READY), SlotHome.EXTENSION);
+    setHome("old");
+    return asked(task(), 0);
   }
 
   @Test
   void nodeGetsOnlyTheVolumesOfATaskThatWaitsForThem() {
-    store.commit(node("old", NodeStatus.State.READY), node("lost", NodeStatus.State.DOWN));
-    assertThat(asked(task(), 0)).isEqualTo(VOLUME);
+    store.commit(node("lost", NodeStatus.State.DOWN));
+    assertThat(sent().toBuilder().clearDataId().build()).isEqualTo(VOLUME);
     assertThat(asked(task(), 1).getName()).isEqualTo("db.2.var-lib-x.47593b0f");
     for (int mount : new int[] {2, 3, -1}) {
       assertThatThrownBy(() -> asked(task(), mount)).hasMessageContaining("is no volume that moves");
@@ -77,16 +91,51 @@ class VolumeMovesServiceTest {
 
   @Test
   void copyIsOldOnlyWhileAnotherNodeIsUpWithTheData() {
-    Node home = node("old", NodeStatus.State.READY);
-    store.commit(home, SlotHome.EXTENSION);
-    assertThat(isOld("new")).as("no node is stored").isFalse();
-    store.commit(SlotHome.on(home, "service", 2).resource(Optional.empty()));
-    assertThat(isOld("new")).isTrue();
-    assertThat(isOld("old")).isFalse();
+    assertThat(isOld(VOLUME, "new")).as("no node is stored").isFalse();
+
+    SlotVolume copy = sent();
+    assertThat(isOld(copy, "new")).isTrue();
+    assertThat(isOld(copy, "old")).isFalse();
+
     store.commit(task().build());
-    assertThat(isOld("new")).as("its copy is about to count").isFalse();
-    assertThat(isOld("third")).isTrue();
+    assertThat(isOld(copy, "new")).as("its copy is about to count").isFalse();
+    assertThat(isOld(copy, "third")).isTrue();
+
     store.commit(node("old", NodeStatus.State.DOWN));
-    assertThat(isOld("third")).isFalse();
+    assertThat(isOld(copy, "third")).isFalse();
+  }
+
+  @Test
+  void copyFromBeforeTheSlotWasForgottenIsNeverOld() {
+    SlotVolume copy = sent();
+    setHome("new");
+    assertThat(isOld(copy, "old")).isTrue();
+
+    store.commit(node("third", NodeStatus.State.READY));
+    setHome("");
+    setHome("third");
+    assertThat(isOld(copy, "old")).as("the slot began anew").isFalse();
+
+    SlotVolume later = asked(task().setCopyFromNodeId("third"), 0);
+    setHome("new");
+    assertThat(isOld(copy, "old")).as("other data has moved").isFalse();
+    assertThat(isOld(later, "third")).isTrue();
+  }
+
+  @Test
+  void copyFromBeforeTheLabelWasRemovedIsNeverOld() {
+    SlotVolume copy = sent();
+    store.delete(Table.RESOURCE, HOME);
+    environment.runFor(Duration.ofSeconds(1));
+    setHome("new");
+    assertThat(isOld(copy, "old")).isFalse();
+  }
+
+  @Test
+  void nothingIsSentOnceTheSlotIsForgotten() {
+    sent();
+    setHome("");
+    setHome("new");
+    assertThatThrownBy(() -> asked(task(), 0)).hasMessageContaining("waits for no copy");
   }
 }

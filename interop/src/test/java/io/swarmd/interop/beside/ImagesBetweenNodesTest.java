@@ -10,7 +10,9 @@ import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.stack.MachineSwarm;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -145,6 +147,65 @@ class ImagesBetweenNodesTest {
       }
     } finally {
       machines.nodes().forEach(node -> manager.docker("node", "update", "--availability", "active", node.machine().name()));
+    }
+  }
+
+  /** The volume goes between two workers: first with the target killed, then back with the source killed, then undisturbed. */
+  @Test
+  @Tag("soak")
+  @Tag("looks-after-itself-39")
+  void aVolumeArrivesWholeWhenADaemonIsKilledWhileItCopies() {
+    Swarmd one = machines.nodes().get(1);
+    Swarmd other = machines.nodes().get(2);
+    try {
+      availability(manager, "pause");
+      availability(other, "pause");
+      manager.docker("service", "create", "--detach", "--name", "large", "--label", "swarmd.sticky=move", "--no-resolve-image",
+          "--mount", "source=large,target=/data", "--stop-grace-period", "0s", PythonImage.NAME, "bash", "-c", "sleep 1000")
+          .orFail();
+      machines.swarm().awaitRunning("large", 1);
+      inLarge(one, "for n in 1 2 3 4; do head -c 100000000 /dev/urandom > part$n; done");
+      moveLarge(one, other, Optional.of(other));
+      moveLarge(other, one, Optional.of(other));
+      inLarge(one, "rm part[234]");
+      moveLarge(one, other, Optional.empty());
+    } finally {
+      machines.nodes().forEach(node -> availability(node, "active"));
+    }
+  }
+
+  private static void availability(Swarmd node, String value) {
+    manager.docker("node", "update", "--availability", value, node.machine().name()).orFail();
+  }
+
+  private static String inLarge(Swarmd node, String line) {
+    String files = engines.of(node).docker("volume", "inspect", "-f", "{{.Mountpoint}}", "large").orFail();
+    return node.machine().run("bash", "-ec", "cd " + files + "; " + line).orFail();
+  }
+
+  private static void moveLarge(Swarmd from, Swarmd to, Optional<Swarmd> killed) {
+    String sums = inLarge(from, "sha256sum part*");
+    String target = machines.swarm().awaitReady(to.machine().name()).getId();
+    String files = engines.of(to).docker("info", "-f", "{{.DockerRootDir}}").orFail() + "/volumes/large/_data";
+    // The files of an old copy on the target are older than this.
+    long began = Instant.now().getEpochSecond();
+    availability(to, "active");
+    availability(from, "drain");
+    killed.ifPresent(node -> {
+      await("the copy is under way").atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(to.machine()
+          .run("find", files, "-name", "part2", "-newerct", "@" + began).text().lines()).as(() -> state("large"))
+          .contains(files + "/part2"));
+      node.kill();
+      assertThat(inLarge(to, "sha256sum part* || true")).as("the copy was under way").isNotEqualTo(sums);
+      node.start();
+    });
+    await("it runs on the target").atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(machines.swarm().running("large"))
+        .as(() -> state("large")).anyMatch(task -> task.getNodeId().equals(target)));
+    assertThat(inLarge(to, "sha256sum part*")).isEqualTo(sums).isEqualTo(inLarge(from, "sha256sum part*"));
+    for (Swarmd node : List.of(from, to)) {
+      await("no helper is left").atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(
+          engines.of(node).docker("ps", "-a").orFail() + engines.of(node).docker("images").orFail())
+          .doesNotContain("swarmd-volume-copy"));
     }
   }
 

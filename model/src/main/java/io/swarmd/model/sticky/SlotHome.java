@@ -9,6 +9,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
+import io.swarmd.model.time.WireTime;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -36,6 +37,8 @@ public record SlotHome(String serviceId, long slot, String nodeId, String nodeNa
   private static final String SLOT = "slot";
   private static final String NODE = "node";
   private static final String NODE_NAME = "node-name";
+  /** The version that the resource had when the slot was last without a node. */
+  private static final String FORGOTTEN_AT = "forgotten-at";
 
   public static SlotHome on(Node node, String serviceId, long slot) {
     return new SlotHome(serviceId, slot, node.getId(), NodeName.of(node));
@@ -59,6 +62,14 @@ public record SlotHome(String serviceId, long slot, String nodeId, String nodeNa
    */
   public static Optional<String> nodeWithData(Optional<Resource> stored) {
     return stored.flatMap(SlotHome::of).filter(home -> !home.isForgotten()).map(SlotHome::nodeId);
+  }
+
+  /**
+   * Names the data that a slot has now. It stays when the data moves. It changes when the slot begins anew without its data:
+   * after it was forgotten, or after its resource was deleted. A copy with another id may be the last one of that data.
+   */
+  public static String dataId(Resource stored) {
+    return WireTime.instant(stored.getMeta().getCreatedAt()) + "/" + stored.getAnnotations().getLabelsOrDefault(FORGOTTEN_AT, "");
   }
 
   /** Empty for other resources. */
@@ -112,8 +123,13 @@ public record SlotHome(String serviceId, long slot, String nodeId, String nodeNa
   /** The resource to store, with the version of the one that it replaces. */
   public Resource resource(Optional<Resource> stored) {
     String id = id(serviceId, slot);
+    Annotations.Builder labels = Annotations.newBuilder().setName(id).putLabels(SERVICE, serviceId)
+        .putLabels(SLOT, Long.toString(slot)).putLabels(NODE, nodeId).putLabels(NODE_NAME, nodeName);
+    stored.filter(old -> !isForgotten())
+        .map(old -> nodeWithData(stored).isEmpty() ? Long.toString(old.getMeta().getVersion().getIndex())
+            : old.getAnnotations().getLabelsMap().get(FORGOTTEN_AT))
+        .ifPresent(version -> labels.putLabels(FORGOTTEN_AT, version));
     return stored.map(Resource::toBuilder).orElseGet(() -> Resource.newBuilder().setId(id).setKind(KIND))
-        .setAnnotations(Annotations.newBuilder().setName(id).putLabels(SERVICE, serviceId).putLabels(SLOT, Long.toString(slot))
-            .putLabels(NODE, nodeId).putLabels(NODE_NAME, nodeName)).build();
+        .setAnnotations(labels).build();
   }
 }

@@ -9,7 +9,6 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
-import io.swarmd.model.container.SettingNeed;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.schedule.Schedule;
@@ -28,6 +27,8 @@ public enum Sticky {
   MOVE;
 
   public static final String LABEL = "swarmd.sticky";
+  /** The engine label with which a node reports that it sends and receives the volumes of its Engine. */
+  public static final String COPIES_LABEL = "swarmd.copies-volumes";
 
   /** What the label says, for example in the annotations that a task has of its service. */
   public static Sticky of(Annotations service) {
@@ -69,13 +70,13 @@ public enum Sticky {
   }
 
   /**
-   * Whether the node can send and receive volumes. A swarmd of the first release would start the task without its data; it is
-   * known by not reporting the runtimes of its Engine.
+   * Whether the node can send and receive volumes. One that runs containers has to report that: an earlier swarmd would start
+   * the task without its data. Other executors have no local volumes.
    */
   public static boolean copies(Node node) {
     Map<String, String> labels = node.getDescription().getEngine().getLabelsMap();
-    boolean tooOld = "docker".equals(labels.get(NetworkCarrier.EXECUTOR_LABEL)) && !labels.containsKey(SettingNeed.RUNTIMES);
-    return NetworkCarrier.of(node) != NetworkCarrier.DOCKER_ENGINE && !tooOld;
+    return "docker".equals(labels.get(NetworkCarrier.EXECUTOR_LABEL)) ? "true".equals(labels.get(COPIES_LABEL))
+        : NetworkCarrier.of(node) != NetworkCarrier.DOCKER_ENGINE;
   }
 
   /**

@@ -79,12 +79,14 @@ class StickyTest {
   }
 
   @Test
-  void neitherEnginesNorTheFirstReleaseCopy() {
+  void aNodeWithContainersCopiesOnlyIfItSaysSo() {
     Node.Builder node = Node.newBuilder();
     assertThat(Sticky.copies(node.build())).isFalse();
     node.getDescriptionBuilder().getEngineBuilder().putLabels("executor", "docker");
     assertThat(Sticky.copies(node.build())).isFalse();
     node.getDescriptionBuilder().getEngineBuilder().putLabels("swarmd.engine.runtimes", "runc");
+    assertThat(Sticky.copies(node.build())).isFalse();
+    node.getDescriptionBuilder().getEngineBuilder().putLabels("swarmd.copies-volumes", "true");
     assertThat(Sticky.copies(node.build())).isTrue();
   }
 

@@ -71,8 +71,8 @@ public final class StickySlots {
     shown.refusalToForget(typed).ifPresent(why -> {
       throw new CommandException(why);
     });
-    if (!in.on(FORCE.name()) && !in.confirms(typed + " may then start on another node, with empty volumes. Its data stays on "
-        + shown.node() + ".")) {
+    if (!in.on(FORCE.name()) && !in.confirms(typed + " may then start on another node, with empty volumes or an older copy"
+        + " that is there. Its data stays on " + shown.node() + ".")) {
       throw new CommandException("nothing was forgotten");
     }
     in.control().updateResource(UpdateResourceRequest.newBuilder().setResourceId(id)

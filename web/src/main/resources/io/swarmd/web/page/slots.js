@@ -32,7 +32,8 @@ export function slots(id) {
 
   function askFirst(slot) {
     question.replaceChildren(
-      `${name}.${slot.slot} may then start on another node, with empty volumes. Its data stays on ${slot.name}. `,
+      `${name}.${slot.slot} may then start on another node, with empty volumes or an older copy that is there. `,
+      `Its data stays on ${slot.name}. `,
       make('button', {type: 'button', onclick: () => forget(slot)}, 'Forget it'),
       make('button', {type: 'button', onclick: () => question.replaceChildren()}, 'Cancel'));
   }

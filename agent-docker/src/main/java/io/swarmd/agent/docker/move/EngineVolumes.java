@@ -108,11 +108,15 @@ final class EngineVolumes {
     return containers("volume", name).stream().filter(user -> !user.labels().has(HELPER)).toList();
   }
 
-  private List<User> containers(String filter, String value) {
+  private static String filter(String key, String value) {
     ObjectNode filters = JsonNodeFactory.instance.objectNode();
-    filters.putArray(filter).add(value);
+    filters.putArray(key).add(value);
+    return encoded(filters.toString());
+  }
+
+  private List<User> containers(String key, String value) {
     List<User> found = new ArrayList<>();
-    engine.json("/containers/json?all=1&filters=" + encoded(filters.toString())).forEach(each -> found.add(new User(
+    engine.json("/containers/json?all=1&filters=" + filter(key, value)).forEach(each -> found.add(new User(
         each.path("Id").asText(), each.path("Names").path(0).asText().replaceFirst("^/", ""),
         !NOT_RUNNING.contains(each.path("State").asText()), each.path("Labels"))));
     return found;
@@ -147,11 +151,9 @@ final class EngineVolumes {
   void removeHelpers() {
     Set<String> ids = new TreeSet<>();
     containers("label", HELPER).forEach(helper -> ids.add(helper.labels().path(HELPER).asText()));
-    engine.json("/images/json").findValues("RepoTags").forEach(names -> names.forEach(name -> {
-      if (name.asText().startsWith(HELPER_IMAGE)) {
-        ids.add(name.asText().substring(HELPER_IMAGE.length()));
-      }
-    }));
+    engine.json("/images/json?filters=" + filter("reference", HELPER_IMAGE + "*")).findValues("RepoTags").stream()
+        .flatMap(JsonNode::valueStream).map(JsonNode::asText).filter(name -> name.startsWith(HELPER_IMAGE))
+        .forEach(name -> ids.add(name.substring(HELPER_IMAGE.length())));
     ids.stream().filter(id -> !helpers.contains(id)).forEach(this::removeHelper);
   }
 

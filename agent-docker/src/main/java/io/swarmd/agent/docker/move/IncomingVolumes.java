@@ -135,6 +135,11 @@ public final class IncomingVolumes {
         throw new IOException("node " + stream.begin().getNodeName() + " has lost it, and this node has an older copy: "
             + "save that, then run \"docker volume rm " + mount.getSource() + "\" there");
       }
+      if (known.filter(record -> hasData(record) && !record.getVolume().getDataId().equals(stream.begin().getDataId()))
+          .isPresent()) {
+        throw new IOException("this node has data from before the slot was forgotten: save it, then run \"docker volume rm "
+            + mount.getSource() + "\" there");
+      }
       if (known.isPresent()) {
         moves.discard(known.get());
       }
@@ -160,7 +165,8 @@ public final class IncomingVolumes {
   private void receive(Mount mount, VolumeStream.Reader stream) throws IOException {
     VolumeBegin begin = stream.begin();
     VolumeRecord partial = VolumeRecord.newBuilder().setState(State.PARTIAL).setTaskId(task.getId()).setVolume(
-        SlotVolume.newBuilder().setName(mount.getSource()).setServiceId(task.getServiceId()).setSlot(task.getSlot())).build();
+        SlotVolume.newBuilder().setName(mount.getSource()).setServiceId(task.getServiceId()).setSlot(task.getSlot())
+            .setDataId(begin.getDataId())).build();
     Map<String, String> labels = new TreeMap<>(mount.getVolumeOptions().getLabelsMap());
     labels.putAll(begin.getLabelsMap());
     labels.put(VolumeRecords.LABEL, task.getId());

@@ -204,7 +204,7 @@ public final class VolumeMoves implements AutoCloseable {
 
   private void send(VolumeCall call, OutputStream parts, Object copy) throws IOException {
     SlotVolume wanted = call.getVolume();
-    VolumeBegin.Builder begin = VolumeBegin.newBuilder().setNodeName(call.getNodeName());
+    VolumeBegin.Builder begin = VolumeBegin.newBuilder().setNodeName(call.getNodeName()).setDataId(wanted.getDataId());
     Optional<Volume> found = volumes.find(wanted.getName());
     if (found.isEmpty()) {
       new VolumeStream.Writer(parts, begin.setAbsent(true).build()).end();
