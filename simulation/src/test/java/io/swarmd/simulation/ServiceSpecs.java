@@ -17,6 +17,7 @@ import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.startorder.StartOrder.Condition;
 import io.swarmd.model.startorder.StartOrder.Dependency;
+import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.util.List;
@@ -144,7 +145,7 @@ final class ServiceSpecs {
     }
     labels.putLabels(RolloutPolicy.UPDATE, RolloutPolicy.BLUE_GREEN)
         .putLabels(RolloutPolicy.KEEP_OLD, 20 * random.nextInt(4) + "s");
-    if (random.nextBoolean() || RolloutPolicy.fault(spec.build()).isPresent()) {
+    if (random.nextBoolean() || RolloutPolicy.fault(spec.build()).isPresent() || Sticky.of(labels.build()) != Sticky.OFF) {
       labels.removeLabels(RolloutPolicy.UPDATE).removeLabels(RolloutPolicy.KEEP_OLD)
           .putLabels(RolloutPolicy.CANARY, List.of("1", "2", "30%", "50%").get(random.nextInt(4)));
     }

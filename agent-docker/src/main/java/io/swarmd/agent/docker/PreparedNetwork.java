@@ -1,5 +1,7 @@
 package io.swarmd.agent.docker;
 
+import static io.swarmd.agent.docker.engine.RequestJson.list;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
@@ -21,7 +23,7 @@ public record PreparedNetwork(Path namespace, List<Path> files) {
     ObjectNode host = request.withObject("/HostConfig");
     host.remove(OF_PODMAN);
     host.put("NetworkMode", "ns:" + namespace);
-    ArrayNode binds = host.get("Binds") instanceof ArrayNode present ? present : host.putArray("Binds");
+    ArrayNode binds = list(host, "Binds");
     // Z has the file labelled for this container: confined ones cannot read others under SELinux.
     files.forEach(file -> binds.add(file + ":/etc/" + file.getFileName() + ":rw,Z"));
   }

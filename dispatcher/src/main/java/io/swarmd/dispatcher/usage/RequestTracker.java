@@ -53,10 +53,7 @@ final class RequestTracker implements RequestCounts {
         return new Reading(trial, last, grown, read.getProblem(), nowNanos);
       }
       Counts now = new Counts(Math.round(read.getBad()), Math.round(read.getAll()));
-      Counts from = last.map(before -> now.all() < before.all() || now.bad() < before.bad() ? new Counts(0, 0) : before)
-          .orElse(now);
-      return new Reading(trial, Optional.of(now),
-          new Counts(grown.bad() + now.bad() - from.bad(), grown.all() + now.all() - from.all()), "", nowNanos);
+      return new Reading(trial, Optional.of(now), grown.plus(now.since(last.orElse(now))), "", nowNanos);
     }
   }
 

@@ -10,12 +10,9 @@ import io.swarmd.dockerapi.http.RequestUser;
 import io.swarmd.dockerapi.login.Logins;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.digest.Sha256;
 import io.swarmd.proto.CallingUser;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.Optional;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
@@ -107,13 +104,8 @@ final class Callers {
 
   /** Digests are compared, so the time that this takes says nothing about a token. */
   private static Optional<String> nameOf(String token, Policy policy) {
-    try {
-      String digest =
-          HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
-      return policy.message().getTokensList().stream().filter(known -> known.getSha256().equalsIgnoreCase(digest))
-          .map(AccessToken::getName).findFirst();
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException(impossible);
-    }
+    String digest = Sha256.hex(token);
+    return policy.message().getTokensList().stream().filter(known -> known.getSha256().equalsIgnoreCase(digest))
+        .map(AccessToken::getName).findFirst();
   }
 }

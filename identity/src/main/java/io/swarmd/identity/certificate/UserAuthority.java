@@ -6,11 +6,11 @@ import io.swarmd.api.v1.User;
 import io.swarmd.api.v1.UserCA;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.model.access.LoginCertificate;
+import io.swarmd.model.digest.Sha256;
 import io.swarmd.model.time.WireTime;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,11 +48,7 @@ public final class UserAuthority {
 
   /** The form of {@code UserCA.provider_digest}. */
   public static ByteString digest(ByteString provider) {
-    try {
-      return ByteString.copyFrom(MessageDigest.getInstance("SHA-256").digest(provider.toByteArray()));
-    } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException(impossible);
-    }
+    return ByteString.copyFrom(Sha256.begin().digest(provider.toByteArray()));
   }
 
   /** The name becomes the common name, and each group a unit, with its prefix: so no unit is a node's role. */

@@ -10,7 +10,17 @@ public interface RequestCounts {
   RequestCounts NONE = taskId -> Optional.empty();
 
   /** Both count from the start of the task's program, so they only go down when that begins to count anew. */
-  record Counts(long bad, long all) {}
+  record Counts(long bad, long all) {
+
+    public Counts plus(Counts more) {
+      return new Counts(bad + more.bad, all + more.all);
+    }
+
+    /** By how much they rose. If they fell, the program began to count anew. */
+    public Counts since(Counts before) {
+      return all < before.all || bad < before.bad ? this : new Counts(bad - before.bad, all - before.all);
+    }
+  }
 
   /** Empty if the task's counters were not reported of late. */
   Optional<Counts> of(String taskId);

@@ -7,6 +7,7 @@ import io.swarmd.model.schedule.Cron;
 import io.swarmd.model.schedule.InvalidScheduleException;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.service.UnusableLabel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -34,7 +35,6 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
   /** The value of {@link #UPDATE}. */
   public static final String BLUE_GREEN = "blue-green";
 
-  private static final String STICKY = "swarmd.sticky";
   private static final Duration DEFAULT_KEEP_OLD = Duration.ofMinutes(10);
   private static final List<String> OF_TRIALS = List.of(FOR, ON_FAILURE, ERRORS);
 
@@ -55,7 +55,7 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
   public static Optional<RolloutPolicy> of(ServiceSpec spec) {
     try {
       return isAsked(spec.getAnnotations()) && !runsToItsEnd(spec) ? Optional.of(parse(spec.getAnnotations())) : Optional.empty();
-    } catch (Unusable unreadable) {
+    } catch (UnusableLabel unreadable) {
       // It was stored by managers that did not know these labels.
       return Optional.empty();
     }
@@ -80,7 +80,7 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
         checkFits(parse(spec.getAnnotations()), spec);
       }
       return Optional.empty();
-    } catch (Unusable fault) {
+    } catch (UnusableLabel fault) {
       return Optional.of(fault.getMessage());
     }
   }
@@ -92,25 +92,25 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
   private static void checkNames(Annotations service) {
     service.getLabelsMap().keySet().stream().filter(label -> label.startsWith(CANARY + ".")).sorted().forEach(label -> {
       if (!OF_TRIALS.contains(label)) {
-        throw new Unusable(label, "there is no such label, only " + String.join(", ", OF_TRIALS));
+        throw new UnusableLabel(label, "there is no such label, only " + String.join(", ", OF_TRIALS));
       }
       if (!isAsked(service)) {
-        throw new Unusable(label, "it needs the label " + CANARY + ", or " + UPDATE + "=" + BLUE_GREEN);
+        throw new UnusableLabel(label, "it needs the label " + CANARY + ", or " + UPDATE + "=" + BLUE_GREEN);
       }
     });
     if (service.containsLabels(KEEP_OLD) && !service.containsLabels(UPDATE)) {
-      throw new Unusable(KEEP_OLD, "it needs the label " + UPDATE + "=" + BLUE_GREEN);
+      throw new UnusableLabel(KEEP_OLD, "it needs the label " + UPDATE + "=" + BLUE_GREEN);
     }
   }
 
   private static void checkFits(RolloutPolicy policy, ServiceSpec spec) {
     if (runsToItsEnd(spec)) {
-      throw new Unusable(policy.blueGreen() ? UPDATE : CANARY,
+      throw new UnusableLabel(policy.blueGreen() ? UPDATE : CANARY,
           "jobs and services with a schedule have no updates: their next run has the new version");
     }
     if (policy.blueGreen()) {
       againstSecondSet(spec).ifPresent(reason -> {
-        throw new Unusable(UPDATE, BLUE_GREEN + " runs two sets of tasks, but " + reason + "; use " + CANARY);
+        throw new UnusableLabel(UPDATE, BLUE_GREEN + " runs two sets of tasks, but " + reason + "; use " + CANARY);
       });
     }
   }
@@ -118,9 +118,6 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
   private static Optional<String> againstSecondSet(ServiceSpec spec) {
     if (ServiceMode.of(spec) == ServiceMode.GLOBAL) {
       return Optional.of("a global service has one task on each node");
-    }
-    if (!value(spec.getAnnotations(), STICKY, "false").equals("false")) {
-      return Optional.of("with " + STICKY + " only one task may have the data of a slot");
     }
     return spec.getEndpoint().getPortsList().stream().filter(port -> port.getPublishMode() == PortConfig.PublishMode.HOST)
         .findFirst().map(port -> "the traffic of port " + port.getTargetPort() + " in host mode cannot be moved between them");
@@ -131,7 +128,7 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
       throw unreadable(service, UPDATE, "is not " + BLUE_GREEN);
     }
     if (service.containsLabels(UPDATE) && service.containsLabels(CANARY)) {
-      throw new Unusable(CANARY, "a service has either canaries or " + UPDATE + "=" + BLUE_GREEN);
+      throw new UnusableLabel(CANARY, "a service has either canaries or " + UPDATE + "=" + BLUE_GREEN);
     }
     Optional<ErrorCounters> errors = ErrorCounters.of(service);
     if (errors.isEmpty() && service.containsLabels(ERRORS)) {
@@ -154,7 +151,7 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
     try {
       return Optional.ofNullable(service.getLabelsMap().get(label)).map(Cron::span);
     } catch (InvalidScheduleException unreadable) {
-      throw new Unusable(label, unreadable.getMessage());
+      throw new UnusableLabel(label, unreadable.getMessage());
     }
   }
 
@@ -167,16 +164,7 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
     return service.getLabelsOrDefault(label, usual).strip().toLowerCase(Locale.ROOT);
   }
 
-  private static Unusable unreadable(Annotations service, String label, String why) {
-    return new Unusable(label, "'" + service.getLabelsOrThrow(label) + "' " + why);
-  }
-
-  private static final class Unusable extends RuntimeException {
-
-    private static final long serialVersionUID = 1;
-
-    Unusable(String label, String why) {
-      super("label " + label + ": " + why, null, false, false);
-    }
+  private static UnusableLabel unreadable(Annotations service, String label, String why) {
+    return new UnusableLabel(label, "'" + service.getLabelsOrThrow(label) + "' " + why);
   }
 }

@@ -5,6 +5,7 @@ import io.swarmd.api.ResourceRequirements;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.service.UnusableLabel;
 import io.swarmd.model.text.PastedText;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,15 +34,6 @@ public record Scaling(List<Aim> aims, long min, long max, boolean ofHelper) {
   /** A task may use many times what it reserves. */
   private static final int MOST_PERCENT = 10_000;
 
-  private static final class Unreadable extends RuntimeException {
-
-    private static final long serialVersionUID = 1;
-
-    Unreadable(String label, String why) {
-      super("label " + label + ": " + why, null, false, false);
-    }
-  }
-
   /** Whether labels of the service ask for scaling, readable or not. */
   public static boolean isSet(Annotations service) {
     return isOurs(service) || isOfHelper(service);
@@ -66,7 +58,7 @@ public record Scaling(List<Aim> aims, long min, long max, boolean ofHelper) {
   public static Optional<Scaling> of(ServiceSpec spec) {
     try {
       return isSet(spec.getAnnotations()) ? Optional.of(parse(spec)) : Optional.empty();
-    } catch (Unreadable unreadable) {
+    } catch (UnusableLabel unreadable) {
       return Optional.empty();
     }
   }
@@ -86,7 +78,7 @@ public record Scaling(List<Aim> aims, long min, long max, boolean ofHelper) {
         parse(spec);
       }
       return Optional.empty();
-    } catch (Unreadable unreadable) {
+    } catch (UnusableLabel unreadable) {
       return Optional.of(unreadable.getMessage());
     }
   }
@@ -96,25 +88,25 @@ public record Scaling(List<Aim> aims, long min, long max, boolean ofHelper) {
     boolean helper = isOfHelper(service);
     String named = helper ? HELPER : LABELS.stream().filter(service::containsLabels).findFirst().orElseThrow();
     if (!spec.hasReplicated()) {
-      throw new Unreadable(named, "only replicated services can be scaled by load, not global ones or jobs");
+      throw new UnusableLabel(named, "only replicated services can be scaled by load, not global ones or jobs");
     }
     if (Schedule.isSet(service)) {
-      throw new Unreadable(named, "a service that runs by a schedule cannot be scaled by load");
+      throw new UnusableLabel(named, "a service that runs by a schedule cannot be scaled by load");
     }
     List<Aim> aims = helper ? List.of(HELPER_AIM) : aims(spec);
     if (aims.isEmpty()) {
-      throw new Unreadable(named, "there is no label " + Aim.Kind.CPU.label() + " or " + Aim.Kind.MEMORY.label()
+      throw new UnusableLabel(named, "there is no label " + Aim.Kind.CPU.label() + " or " + Aim.Kind.MEMORY.label()
           + " with the aim in percent, such as 70");
     }
     String least = helper ? HELPER_MIN : MIN;
     String most = helper ? HELPER_MAX : MAX;
     if (!service.containsLabels(most)) {
-      throw new Unreadable(named, "there is no label " + most + " with the highest number of tasks");
+      throw new UnusableLabel(named, "there is no label " + most + " with the highest number of tasks");
     }
     int min = service.containsLabels(least) ? number(service, least, "", MOST_TASKS) : 1;
     int max = number(service, most, "", MOST_TASKS);
     if (min > max) {
-      throw new Unreadable(least, min + " is more than " + most + ", which is " + max);
+      throw new UnusableLabel(least, min + " is more than " + most + ", which is " + max);
     }
     return new Scaling(aims, min, max, helper);
   }
@@ -126,12 +118,12 @@ public record Scaling(List<Aim> aims, long min, long max, boolean ofHelper) {
       if (spec.getAnnotations().containsLabels(kind.label())) {
         int percent = number(spec.getAnnotations(), kind.label(), " *%?", MOST_PERCENT);
         if (kind.whole(resources) == 0) {
-          throw new Unreadable(kind.label(), "the service has no reservation or limit of memory that this is a share of");
+          throw new UnusableLabel(kind.label(), "the service has no reservation or limit of memory that this is a share of");
         }
         double limit = kind.amount(resources.getLimits());
         long highest = (long) Math.ceil(100 * limit / kind.whole(resources) / (1 + ScalingRule.TOLERANCE)) - 1;
         if (limit > 0 && percent > highest) {
-          throw new Unreadable(kind.label(), "the service would never grow, as the limit keeps a task from using a tenth more"
+          throw new UnusableLabel(kind.label(), "the service would never grow, as the limit keeps a task from using a tenth more"
               + " than " + percent + "%: aim at " + highest + " at most, or raise the limit");
         }
         aims.add(new Aim(kind, percent));
@@ -146,7 +138,7 @@ public record Scaling(List<Aim> aims, long min, long max, boolean ofHelper) {
     String text = PastedText.trimmed(value);
     int number = text.matches("[0-9]{1,9}" + unit) ? Integer.parseInt(text.replaceAll("[^0-9]", "")) : 0;
     if (number < 1 || number > most) {
-      throw new Unreadable(label, "'" + value + "' is not a whole number from 1 to " + most);
+      throw new UnusableLabel(label, "'" + value + "' is not a whole number from 1 to " + most);
     }
     return number;
   }

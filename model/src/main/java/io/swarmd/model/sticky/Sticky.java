@@ -11,6 +11,8 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceOption;
 import java.util.Locale;
@@ -111,7 +113,7 @@ public enum Sticky {
     if (spec.getUpdate().getOrder() == UpdateOrder.START_FIRST || spec.getRollback().getOrder() == UpdateOrder.START_FIRST) {
       return Optional.of("with the order start-first two tasks would write the same data; update and roll back stop-first");
     }
-    if (labels.getLabelsOrDefault("swarmd.update", "").strip().equalsIgnoreCase("blue-green")) {
+    if (labels.getLabelsOrDefault(RolloutPolicy.UPDATE, "").strip().equalsIgnoreCase(RolloutPolicy.BLUE_GREEN)) {
       return Optional.of("with swarmd.update=blue-green two tasks would write the same data");
     }
     return ServiceOption.REBALANCE.isOn(spec)
@@ -120,8 +122,7 @@ public enum Sticky {
 
   private static Optional<String> unmovable(ServiceSpec spec) {
     Annotations labels = spec.getAnnotations();
-    boolean several = Long.compareUnsigned(spec.getReplicated().getReplicas(), 1) > 0
-        || labels.containsLabels("swarmd.scale.max") || labels.containsLabels("swarm.autoscaler");
+    boolean several = Long.compareUnsigned(spec.getReplicated().getReplicas(), 1) > 0 || Scaling.isSet(labels);
     return spec.getTask().getContainer().getMountsList().stream().flatMap(mount -> unmovable(mount, labels, several)
         .map(why -> "the mount at " + mount.getTarget() + " cannot move: " + why).stream()).findFirst();
   }

@@ -73,7 +73,6 @@ class RolloutPolicyTest {
       promote=yes                                | swarmd.promote: 'yes' is neither true nor false
       update=green                               | swarmd.update: 'green' is not blue-green
       update=blue-green;canary=1                 | swarmd.canary: a service has either canaries or
-      update=blue-green;sticky=move              | swarmd.update: blue-green runs two sets of tasks, but with swarmd.sticky
       canary=1;schedule=@daily                   | swarmd.canary: jobs and services with a schedule have no updates
       """)
   void refusesLabelsWithTheReason(String labels, String reason) {

@@ -59,6 +59,12 @@ class StickyTest {
     assertThat(fault("true", spec -> volume(spec, "data"))).isEmpty();
     assertThat(fault("move", spec -> volume(spec, "data"))).contains("/data", "several slots", "data-{{.Task.Slot}}");
     assertThat(fault("move", spec -> volume(spec.setReplicated(spec.getReplicatedBuilder().setReplicas(1)), "data"))).isEmpty();
+    for (boolean scaled : new boolean[] {true, false}) {
+      assertThat(fault("move", spec -> {
+        volume(spec.setReplicated(spec.getReplicatedBuilder().setReplicas(1)), "data");
+        spec.getAnnotationsBuilder().putLabels("swarm.autoscaler", Boolean.toString(scaled));
+      }).contains("several slots")).as("swarm.autoscaler=%s", scaled).isEqualTo(scaled);
+    }
     assertThat(fault("move", spec -> volume(spec, "{{.Task.Name}}"))).contains("differs");
     assertThat(fault("move", spec -> volume(spec, "{{.Node.Hostname}}-{{.Task.Slot}}"))).contains("differs");
     assertThat(fault("move", spec -> volume(spec, "{{.Task.Sloth}}"))).contains("expanding mounts failed");

@@ -32,8 +32,8 @@ final class ErrorShare {
     int reporting = now.size();
     Optional<Counts> othersRise = others.isEmpty() ? Optional.of(NOTHING) : rise(others, counts, now);
     if (trialRise.isPresent() && othersRise.isPresent()) {
-      ofTrial = sum(ofTrial, trialRise.get());
-      ofOthers = sum(ofOthers, othersRise.get());
+      ofTrial = ofTrial.plus(trialRise.get());
+      ofOthers = ofOthers.plus(othersRise.get());
     }
     if (reporting < onTrial.size()) {
       silent = Optional.of("tasks of the new version report no error counters");
@@ -53,16 +53,10 @@ final class ErrorShare {
       now.ifPresent(known -> read.put(task.getId(), known));
       Counts before = last.get(task.getId());
       if (now.isPresent() && before != null) {
-        boolean beganAnew = now.get().all() < before.all() || now.get().bad() < before.bad();
-        Counts since = beganAnew ? now.get() : new Counts(now.get().bad() - before.bad(), now.get().all() - before.all());
-        all = Optional.of(sum(all.orElse(NOTHING), since));
+        all = Optional.of(all.orElse(NOTHING).plus(now.get().since(before)));
       }
     }
     return all;
-  }
-
-  private static Counts sum(Counts one, Counts other) {
-    return new Counts(one.bad() + other.bad(), one.all() + other.all());
   }
 
   private static double share(Counts counts) {

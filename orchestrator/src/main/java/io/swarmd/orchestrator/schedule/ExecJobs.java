@@ -141,17 +141,8 @@ public final class ExecJobs extends Reconciler<String> {
     } else if (after.equals(before)) {
       ended.remove(serviceId);
     } else {
-      write(serviceId, new Unit(serviceId, writes(ExecRuns.with(after, serviceId, stored), stored.isPresent(), view)));
+      write(serviceId, new Unit(serviceId, Unit.storing(ExecRuns.with(after, serviceId, stored), ExecRuns.EXTENSION, view)));
     }
-  }
-
-  private static List<Unit.Write> writes(Resource next, boolean exists, StoreView view) {
-    if (exists) {
-      return List.of(new Unit.Update<>(Table.RESOURCE, next));
-    }
-    Unit.Write create = new Unit.Create<>(Table.RESOURCE, next);
-    return view.get(Table.EXTENSION, ExecRuns.EXTENSION.getId()).isPresent() ? List.of(create)
-        : List.of(new Unit.Create<>(Table.EXTENSION, ExecRuns.EXTENSION), create);
   }
 
   /** Adds how the last run ended, if it has. */

@@ -108,7 +108,7 @@ public final class SlotHomes extends Reconciler<Slot> {
     } else if (writes.isEmpty()) {
       SlotHome.present(stored, tasks, nodeId -> view.get(Table.NODE, nodeId))
           .filter(home -> !home.nodeId().equals(SlotHome.nodeWithData(stored).orElse("")))
-          .ifPresent(home -> writes.addAll(store(home, stored, view)));
+          .ifPresent(home -> writes.addAll(Unit.storing(home.resource(stored), SlotHome.EXTENSION, view)));
     }
     if (!writes.isEmpty()) {
       writes.addFirst(new Unit.Require("the label of " + id + " is the same", head -> mode(slot, head) == mode));
@@ -139,14 +139,5 @@ public final class SlotHomes extends Reconciler<Slot> {
     SlotHome home = SlotHome.on(target.orElseThrow(), task.getServiceId(), task.getSlot());
     return List.of(new Unit.Update<>(Table.TASK, task.toBuilder().clearCopyFromNodeId().build()),
         new Unit.Update<>(Table.RESOURCE, home.resource(stored)));
-  }
-
-  private static List<Unit.Write> store(SlotHome home, Optional<Resource> stored, StoreView view) {
-    if (stored.isPresent()) {
-      return List.of(new Unit.Update<>(Table.RESOURCE, home.resource(stored)));
-    }
-    Unit.Write create = new Unit.Create<>(Table.RESOURCE, home.resource(stored));
-    return view.get(Table.EXTENSION, SlotHome.EXTENSION.getId()).isPresent() ? List.of(create)
-        : List.of(new Unit.Create<>(Table.EXTENSION, SlotHome.EXTENSION), create);
   }
 }

@@ -1,6 +1,5 @@
 package io.swarmd.orchestrator.work;
 
-import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
@@ -15,7 +14,6 @@ import io.swarmd.store.Unit;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -83,17 +81,8 @@ public final class Writes {
 
   /** Keeps the version of the service that a change of its spec ends. They belong into the unit of the change. */
   public static List<Unit.Write> history(Service before, Service after, StoreView view, Instant now) {
-    Optional<Resource> stored = view.get(Table.RESOURCE, before.getId());
-    Optional<Resource> next = ServiceHistory.changed(before, after, stored, now);
-    if (next.isEmpty()) {
-      return List.of();
-    }
-    if (stored.isPresent()) {
-      return List.of(new Unit.Update<>(Table.RESOURCE, next.get()));
-    }
-    Unit.Write create = new Unit.Create<>(Table.RESOURCE, next.get());
-    return view.get(Table.EXTENSION, ServiceHistory.EXTENSION.getId()).isPresent() ? List.of(create)
-        : List.of(new Unit.Create<>(Table.EXTENSION, ServiceHistory.EXTENSION), create);
+    return ServiceHistory.changed(before, after, view.get(Table.RESOURCE, before.getId()), now)
+        .map(next -> Unit.storing(next, ServiceHistory.EXTENSION, view)).orElse(List.of());
   }
 
   /** Causes a conflict if the tasks that should run in the slot are not exactly these. */

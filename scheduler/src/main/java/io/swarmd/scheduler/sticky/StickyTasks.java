@@ -45,12 +45,8 @@ public final class StickyTasks {
       SlotHome home = destination instanceof Destination.Away away ? away.home()
           : SlotHome.on(chosen, task.getServiceId(), task.getSlot());
       Optional<Resource> stored = view.get(Table.RESOURCE, slotOf(task));
-      if (stored.isEmpty() && view.get(Table.EXTENSION, SlotHome.EXTENSION.getId()).isEmpty()) {
-        writes.add(new Unit.Create<>(Table.EXTENSION, SlotHome.EXTENSION));
-      }
       if (!SlotHome.nodeWithData(stored).equals(Optional.of(home.nodeId()))) {
-        Resource next = home.resource(stored);
-        writes.add(stored.isEmpty() ? new Unit.Create<>(Table.RESOURCE, next) : new Unit.Update<>(Table.RESOURCE, next));
+        writes.addAll(Unit.storing(home.resource(stored), SlotHome.EXTENSION, view));
       }
       return new Unit(placement.key(), writes);
     }

@@ -10,6 +10,7 @@ import io.swarmd.api.v1.GetRightsResponse;
 import io.swarmd.api.v1.RemovePolicyRequest;
 import io.swarmd.api.v1.User;
 import io.swarmd.model.access.PolicyRules;
+import io.swarmd.model.digest.Sha256;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
@@ -19,13 +20,10 @@ import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.UsageException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -121,15 +119,7 @@ public final class AccessCommands {
     in.err().println("Keep this token: it is not shown again. Name \"token:" + in.argument()
         + "\" in a role or a team, add these lines to the file, and apply it:");
     in.err().println("tokens:");
-    in.err().println(PolicyText.line(AccessToken.newBuilder().setName(in.argument()).setSha256(digest(token)).build()));
-  }
-
-  private static String digest(String token) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException(impossible);
-    }
+    in.err().println(PolicyText.line(AccessToken.newBuilder().setName(in.argument()).setSha256(Sha256.hex(token)).build()));
   }
 
   private static void whoami(Invocation in) {

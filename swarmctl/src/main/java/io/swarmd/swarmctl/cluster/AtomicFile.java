@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl.cluster;
 
+import io.swarmd.model.digest.Sha256;
 import io.swarmd.swarmctl.command.CommandException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,7 +13,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Set;
 
@@ -49,15 +49,7 @@ final class AtomicFile implements AutoCloseable {
     FileChannel channel = FileChannel.open(unfinished,
         Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    return new AtomicFile(target, unfinished, channel, sha256());
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("every Java runtime has SHA-256", impossible);
-    }
+    return new AtomicFile(target, unfinished, channel, Sha256.begin());
   }
 
   /** Explains in a few words why a file cannot be used. */

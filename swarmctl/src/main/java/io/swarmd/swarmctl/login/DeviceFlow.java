@@ -4,14 +4,12 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import io.swarmd.api.v1.LoginProvider;
+import io.swarmd.model.digest.Sha256;
 import io.swarmd.proto.ProviderClient;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.connection.DockerContext;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
@@ -54,7 +52,8 @@ final class DeviceFlow {
 
   private Struct start() throws IOException {
     Struct code = post(provider.getDeviceAuthorizationEndpoint(), Map.of("client_id", provider.getClientId(),
-        "scope", String.join(" ", provider.getScopesList()), "code_challenge", challenge(), "code_challenge_method", "S256"));
+        "scope", String.join(" ", provider.getScopesList()), "code_challenge", Sha256.base64Url(verifier),
+        "code_challenge_method", "S256"));
     if (text(code, "device_code").isEmpty()) {
       throw refusal(code);
     }
@@ -63,15 +62,6 @@ final class DeviceFlow {
         + (whole.isEmpty() ? "enter" : "confirm") + " the code " + text(code, "user_code"));
     in.err().flush();
     return code;
-  }
-
-  private String challenge() {
-    try {
-      return Base64.getUrlEncoder().withoutPadding().encodeToString(
-          MessageDigest.getInstance("SHA-256").digest(verifier.getBytes(StandardCharsets.US_ASCII)));
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException(impossible);
-    }
   }
 
   private String await(Struct code) throws IOException {

@@ -18,15 +18,14 @@ import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.digest.Sha256;
 import io.swarmd.proto.ProviderClient;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -138,19 +137,11 @@ final class ProviderLogin {
     Attempt attempt = attempt(cookie, settings, redirect);
     String query = new TreeMap<>(Map.of("response_type", "code", "client_id", provider.getClientId(), "redirect_uri", redirect,
         "scope", String.join(" ", provider.getScopesList()), "state", attempt.state, "nonce", attempt.nonce,
-        "code_challenge", challenge(attempt.verifier), "code_challenge_method", "S256")).entrySet().stream()
+        "code_challenge", Sha256.base64Url(attempt.verifier), "code_challenge_method", "S256")).entrySet().stream()
         .map(field -> field.getKey() + "=" + URLEncoder.encode(field.getValue(), StandardCharsets.UTF_8))
         .collect(Collectors.joining("&"));
     return new Reply.File("application/json", cookie(signatures.cookie(), cookie, LONGEST),
         bytes(JsonNodeFactory.instance.objectNode().put("url", endpoint + (endpoint.contains("?") ? "&" : "?") + query) + "\n"));
-  }
-
-  private static String challenge(String verifier) {
-    try {
-      return Base64.getUrlEncoder().withoutPadding().encodeToString(MessageDigest.getInstance("SHA-256").digest(bytes(verifier)));
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("every Java runtime has SHA-256", impossible);
-    }
   }
 
   private Reply finish(Call call) {

@@ -1,5 +1,7 @@
 package io.swarmd.agent.docker.device;
 
+import static io.swarmd.agent.docker.engine.RequestJson.list;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -145,9 +147,5 @@ public final class EngineDevices {
     if (list.valueStream().noneMatch(value::equals)) {
       list.add(value);
     }
-  }
-
-  private static ArrayNode list(ObjectNode object, String field) {
-    return object.get(field) instanceof ArrayNode present ? present : object.putArray(field);
   }
 }

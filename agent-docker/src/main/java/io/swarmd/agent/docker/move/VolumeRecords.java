@@ -2,14 +2,13 @@ package io.swarmd.agent.docker.move;
 
 import io.swarmd.api.v1.VolumeRecord;
 import io.swarmd.identity.file.DurableFile;
+import io.swarmd.model.digest.Sha256;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,6 +93,6 @@ final class VolumeRecords {
 
   /** Names of volumes come from users, and may be too long for a file or lead out of the directory. */
   private Path file(String volume) {
-    return directory.resolve(HexFormat.of().formatHex(VolumeStream.sha256().digest(volume.getBytes(StandardCharsets.UTF_8))));
+    return directory.resolve(Sha256.hex(volume));
   }
 }

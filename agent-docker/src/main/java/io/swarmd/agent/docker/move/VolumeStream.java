@@ -5,12 +5,12 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.swarmd.api.v1.VolumeBegin;
 import io.swarmd.api.v1.VolumeEnd;
 import io.swarmd.api.v1.VolumePart;
+import io.swarmd.model.digest.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /** A volume between two nodes: a beginning, a tar archive in pieces, and an end mark with the checksum. */
@@ -25,19 +25,11 @@ final class VolumeStream {
 
   private VolumeStream() {}
 
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException(impossible);
-    }
-  }
-
   /** Writes the parts of one volume, each in one call. */
   static final class Writer {
 
     private final OutputStream parts;
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = Sha256.begin();
 
     Writer(OutputStream parts, VolumeBegin begin) throws IOException {
       this.parts = parts;
@@ -77,7 +69,7 @@ final class VolumeStream {
   static final class Reader {
 
     private final InputStream parts;
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = Sha256.begin();
     private final VolumeBegin begin;
 
     Reader(InputStream parts) throws IOException {

@@ -1,6 +1,6 @@
 package io.swarmd.agent.docker.request;
 
-import static io.swarmd.agent.docker.request.LabelSettings.list;
+import static io.swarmd.agent.docker.engine.RequestJson.list;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;

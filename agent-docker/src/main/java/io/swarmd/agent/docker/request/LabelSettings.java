@@ -1,10 +1,10 @@
 package io.swarmd.agent.docker.request;
 
+import static io.swarmd.agent.docker.engine.RequestJson.list;
 import static java.util.Map.entry;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Mount;
@@ -70,10 +70,6 @@ final class LabelSettings {
     ContainerSetting.DOMAINNAME.in(service).ifPresent(name -> request.put("Domainname", name));
     ContainerSetting.BLKIO_CONFIG.in(service).ifPresent(limits -> limits.forEach(limit -> blockIo(limit, host)));
     task.getSpec().getContainer().getMountsList().forEach(mount -> mount(mount, service, host));
-  }
-
-  static ArrayNode list(ObjectNode object, String field) {
-    return object.get(field) instanceof ArrayNode present ? present : object.putArray(field);
   }
 
   private static void blockIo(BlockIoLimit limit, ObjectNode host) {

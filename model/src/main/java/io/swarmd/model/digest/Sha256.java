@@ -1,0 +1,36 @@
+package io.swarmd.model.digest;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.HexFormat;
+
+/** SHA-256, without the checked exception. Pure. */
+public final class Sha256 {
+
+  private Sha256() {}
+
+  /** For data that comes in pieces. */
+  public static MessageDigest begin() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new IllegalStateException("every Java runtime has SHA-256", impossible);
+    }
+  }
+
+  /** Of the text in UTF-8, in lower case. */
+  public static String hex(String text) {
+    return HexFormat.of().formatHex(of(text));
+  }
+
+  /** Of the text in UTF-8, without padding, as a PKCE challenge is written. */
+  public static String base64Url(String text) {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(of(text));
+  }
+
+  private static byte[] of(String text) {
+    return begin().digest(text.getBytes(StandardCharsets.UTF_8));
+  }
+}

@@ -1,0 +1,2 @@
+/** Checksums of texts and streams. */
+package io.swarmd.model.digest;
