@@ -45,7 +45,8 @@ class TeamFieldsTest {
     control.store.commit(new Policy(parse(AccessPolicy.newBuilder(), """
         admins: 'erin' teams { name: 'pay' stacks: 'pay' }
         teams { name: 'shop' stacks: 'shop' members: 'alice' ports { first: 8000 last: 8099 }
-          allow { mounts: '/srv/shop' networks: 'public' secrets: 'tls' volumes: 'media' } }""").build()).toResource(Optional.empty()));
+          allow { mounts: '/srv/shop' networks: 'public' secrets: 'tls' volumes: 'media' } }""").build())
+        .toResource(Optional.empty()));
     String named = "id: 'id-%s' spec { annotations { name: '%1$s' } }";
     for (String name : List.of("public", "pay_back")) {
       control.store.commit(parse(Network.newBuilder(), named.formatted(name)).build());

@@ -22,8 +22,8 @@ public interface ControlLoop {
   }
 
   /**
-   * Whether a change of a followed kind matters to the loop. A change set without such a change does not wake it, and is not passed
-   * to it. Unlike the other methods, this runs on the thread that commits: it must be quick, and read no state of the loop.
+   * Whether a change of a followed kind matters to the loop. A change set without such a change does not wake it, and is not
+   * passed to it. Unlike the other methods, this runs on the thread that commits: it must be quick and use no loop state.
    */
   default boolean isWokenBy(Change<?> change, StoreView after) {
     return true;

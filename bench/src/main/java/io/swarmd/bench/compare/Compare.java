@@ -187,16 +187,15 @@ public final class Compare implements Callable<Integer> {
   static final class MarkdownTable {
 
     private static final int REASON_LENGTH = 120;
-    private static final String HEAD = """
-        | | %s | %s | Times as fast | Goal | Cores other programs used |
-        |---|---|---|---|---|---|
-        """;
 
     private MarkdownTable() {}
 
     static String render(List<Line> lines) {
       Line first = lines.getFirst();
-      String head = HEAD.formatted(first.row().ofTeams() ? "20 teams, as a member" : Side.SWARMD.title, first.other().title);
+      String head = """
+          | | %s | %s | Times as fast | Goal | Cores other programs used |
+          |---|---|---|---|---|---|
+          """.formatted(first.row().ofTeams() ? "20 teams, as a member" : Side.SWARMD.title, first.other().title);
       return lines.stream().map(MarkdownTable::render).collect(Collectors.joining("\n", head, ""));
     }
 

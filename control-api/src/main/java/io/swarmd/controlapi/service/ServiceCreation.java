@@ -46,7 +46,9 @@ public final class ServiceCreation {
     return snapshot -> {
       NetworkUse.checkNotIngress(snapshot, spec);
       PortUse.check(snapshot, spec, service.getId());
-      NetworkUse.checkIngressThere(Ingress.find(snapshot).isPresent(), spec);
+      if (Ingress.neededBy(spec.getEndpoint())) {
+        NetworkUse.checkIngressThere(Ingress.find(snapshot).isPresent(), spec);
+      }
       PlacementAdvice.log(snapshot, spec);
       return tx -> {
         References.checkExist(tx, spec.getTask().getContainer());

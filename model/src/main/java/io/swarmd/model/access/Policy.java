@@ -9,11 +9,15 @@ import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
 import io.swarmd.model.service.Stack;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The access policy of a cluster: who has which role, and which team owns an object. Immutable. */
 public final class Policy {
@@ -29,10 +33,17 @@ public final class Policy {
   private final AccessPolicy message;
   /** By the stack's name in lower case. */
   private final Map<String, Team> owners = new HashMap<>();
+  /** The positions of teams in the policy, by the entries of their members. Each call asks for them. */
+  private final Map<String, BitSet> memberships = new HashMap<>();
 
   public Policy(AccessPolicy message) {
     this.message = message;
     message.getTeamsList().forEach(team -> team.getStacksList().forEach(stack -> owners.putIfAbsent(lower(stack), team)));
+    for (int position = 0; position < message.getTeamsCount(); position++) {
+      for (String entry : message.getTeams(position).getMembersList()) {
+        memberships.computeIfAbsent(entry, first -> new BitSet()).set(position);
+      }
+    }
   }
 
   /** Reads the stored policy. One that cannot be read gives nobody a right. */
@@ -89,22 +100,45 @@ public final class Policy {
       case VIEWER_LISTENER -> Rights.VIEWER;
       case TEAM_TASK -> new Rights(Optional.of(this), false, false, false,
           message.getTeamsList().stream().filter(team -> team.getName().equals(user.getName())).toList());
-      case CERTIFICATE, SOCKET, OIDC, TOKEN -> new Rights(Optional.of(this),
-          user.getOwnsMachine() || names(message.getAdminsList(), user), names(message.getOperatorsList(), user),
-          names(message.getViewersList(), user),
-          message.getTeamsList().stream().filter(team -> names(team.getMembersList(), user)).toList());
+      case CERTIFICATE, SOCKET, OIDC, TOKEN -> {
+        Set<String> entries = entriesFor(user);
+        yield new Rights(Optional.of(this), user.getOwnsMachine() || hasAny(message.getAdminsList(), entries),
+            hasAny(message.getOperatorsList(), entries), hasAny(message.getViewersList(), entries), teamsOf(entries));
+      }
     };
   }
 
-  /** A name with a colon never counts as a group or a token: a certificate may be called anything. */
-  private static boolean names(List<String> people, User user) {
-    for (String entry : people) {
-      boolean fits = user.getWay() == User.Way.TOKEN ? entry.equals(TOKEN + user.getName())
-          : entry.contains(":") ? !entry.startsWith(TOKEN) && user.getGroupsList().contains(entry) : entry.equals(user.getName());
-      if (fits || entry.equals(EVERYBODY)) {
-        return true;
+  /** The entries that name the user. A name with a colon never counts as a group or a token: a certificate may have any name. */
+  private static Set<String> entriesFor(User user) {
+    if (user.getWay() == User.Way.TOKEN) {
+      return Set.of(EVERYBODY, TOKEN + user.getName());
+    }
+    Set<String> entries = new HashSet<>();
+    entries.add(EVERYBODY);
+    if (!user.getName().contains(":")) {
+      entries.add(user.getName());
+    }
+    for (String group : user.getGroupsList()) {
+      if (group.contains(":") && !group.startsWith(TOKEN)) {
+        entries.add(group);
       }
     }
-    return false;
+    return entries;
+  }
+
+  private static boolean hasAny(List<String> people, Set<String> entries) {
+    return !Collections.disjoint(entries, people);
+  }
+
+  /** In the order of the policy. */
+  private List<Team> teamsOf(Set<String> entries) {
+    BitSet positions = new BitSet();
+    for (String entry : entries) {
+      BitSet found = memberships.get(entry);
+      if (found != null) {
+        positions.or(found);
+      }
+    }
+    return positions.stream().mapToObj(message::getTeams).toList();
   }
 }

@@ -32,6 +32,8 @@ public final class AuditLog implements CommitListener, AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
+  /** Lines are written together, so that a run of changes does not wake the loop and open the file for each. */
+  private static final Duration GATHER = Duration.ofMillis(20);
   private static final String NOT_WRITTEN = "its files could not be written";
 
   private sealed interface Item {}
@@ -95,7 +97,7 @@ public final class AuditLog implements CommitListener, AutoCloseable {
 
   private synchronized void add(Item item) {
     if (waiting.isEmpty()) {
-      loop.execute(this::write);
+      loop.schedule(GATHER, this::write);
     }
     unsynced = true;
     if (waiting.size() < MOST_WAITING || !(item instanceof Committed(ChangeSet dropped))) {
@@ -215,6 +217,7 @@ public final class AuditLog implements CommitListener, AutoCloseable {
     }
     loop.execute(() -> {
       try {
+        write();
         files.sync();
       } catch (IOException failed) {
         log.debug("the audit log in {} cannot be synced: {}", files, FailureMessage.of(failed));
@@ -228,7 +231,7 @@ public final class AuditLog implements CommitListener, AutoCloseable {
 
   /** Completes when the files have the lines of all applied transactions. */
   CompletableFuture<Void> written() {
-    return CompletableFuture.runAsync(() -> {}, loop);
+    return CompletableFuture.runAsync(this::write, loop);
   }
 
   AuditFiles files() {
