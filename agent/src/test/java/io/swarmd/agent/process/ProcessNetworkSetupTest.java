@@ -4,6 +4,7 @@ import static io.swarmd.agent.TestTasks.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
 
 import io.swarmd.agent.exec.TaskController;
 import io.swarmd.agent.network.ContainerEndpoint;
@@ -185,10 +186,11 @@ class ProcessNetworkSetupTest {
     TaskController next = ProcessExecutor.open(directory.resolve("tasks"), Optional.of(networks))
         .controller(task, NoDependencies.INSTANCE);
     CompletableFuture<Void> end = next.awaitEnd();
+    // A shutdown that comes first would leave nothing to take up.
+    await().untilAsserted(() -> assertThat(networks.opened()).containsExactly("t1", "t1"));
     next.shutdown().join();
 
     assertThatThrownBy(end::join).hasMessageContaining("143");
-    assertThat(networks.opened()).containsExactly("t1", "t1");
     next.remove().join();
   }
 

@@ -21,6 +21,7 @@ import io.swarmd.network.kernel.linux.Namespaces;
 import io.swarmd.network.names.NameServer.SavedNames;
 import io.swarmd.network.names.outside.ResolvConf;
 import io.swarmd.network.state.ClusterNetworks;
+import io.swarmd.testtools.Tools;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -163,6 +164,7 @@ class NameServerTest {
 
   @Test
   void whoAsksDuringARestartIsAnsweredAfterIt() throws Exception {
+    Tools.need("dig", "getent"); // on another thread that would not skip the test
     namespace.filter(
         "table ip seen { chain out { type filter hook output priority -300; udp dport 53 counter; tcp dport 53 counter; }; }");
     Client client = client(namespace);
