@@ -3,16 +3,22 @@ package io.swarmd.swarmd;
 import io.grpc.ManagedChannel;
 import io.swarmd.api.ControlGrpc;
 import io.swarmd.identity.transport.ControlSocket;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A swarmd process on loopback; its output goes to a file beside its state directory. */
 final class Daemon implements AutoCloseable {
 
   private static final int CALL_SECONDS = 10;
+  /** Without the jar of swarmctl: its manifest adds a second logger. */
+  private static final String CLASS_PATH = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+      .filter(entry -> !Path.of(entry).getFileName().toString().startsWith("swarmctl-"))
+      .collect(Collectors.joining(File.pathSeparator));
 
   private final Path base;
   private final String name;
@@ -31,7 +37,7 @@ final class Daemon implements AutoCloseable {
     return new ProcessBuilder(Stream.concat(Stream.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(), "--enable-native-access=ALL-UNNAMED",
         "--sun-misc-unsafe-memory-access=allow", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-        "-cp", System.getProperty("java.class.path"), Main.class.getName()), Stream.of(arguments)).toList());
+        "-cp", CLASS_PATH, Main.class.getName()), Stream.of(arguments)).toList());
   }
 
   /** Runs the program with flags. */
