@@ -45,7 +45,7 @@ final class PartFile {
     this.used = clock.instant();
   }
 
-  /** Has the rest of the part come, unless it is coming already. */
+  /** Fetches the rest of the part, unless it is being fetched already. */
   synchronized void fetch(PartSources sources) {
     used = clock.instant();
     if (!coming && !complete) {
@@ -159,10 +159,9 @@ final class PartFile {
   /** Opens the part at an offset; the stream waits for bytes that are yet to come. The caller closes it. */
   InputStream open(long offset) throws IOException {
     synchronized (this) {
-      if (Files.notExists(path)) {
-        Files.createFile(path);
-      }
-      return new Follower(FileChannel.open(path, StandardOpenOption.READ), offset, attempt);
+      // The reader or the fetching thread creates the file, whichever is first. CREATE works only with WRITE.
+      return new Follower(FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.READ),
+          offset, attempt);
     }
   }
 

@@ -68,9 +68,7 @@ public final class ReceivedImage {
     if (here.isPresent()) {
       return here.get();
     }
-    PartFile file = files.file(part);
-    file.fetch(sources);
-    return file.open(offset);
+    return files.fetch(part, sources).open(offset);
   }
 
   /**

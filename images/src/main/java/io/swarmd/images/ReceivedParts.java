@@ -71,8 +71,13 @@ public final class ReceivedParts {
     return Optional.ofNullable(images.get(digest));
   }
 
-  PartFile file(Part part) {
-    return files.computeIfAbsent(part.digest(), digest -> new PartFile(part, directory.resolve(Part.hex(digest)), clock));
+  /** Finding the file and marking it as used are one step, so that {@link #sweep} cannot delete it in between. */
+  PartFile fetch(Part part, PartSources sources) {
+    return files.compute(part.digest(), (digest, known) -> {
+      PartFile file = known == null ? new PartFile(part, directory.resolve(Part.hex(digest)), clock) : known;
+      file.fetch(sources);
+      return file;
+    });
   }
 
   boolean isHere(Part part) {
@@ -83,14 +88,14 @@ public final class ReceivedParts {
   /** Deletes files that nobody has read for a while. */
   public void sweep() {
     Instant since = clock.instant().minus(SavedImages.KEPT);
-    files.entrySet().removeIf(file -> {
+    files.keySet().forEach(digest -> files.computeIfPresent(digest, (_, file) -> {
       try {
-        return file.getValue().deleteUnused(since);
+        return file.deleteUnused(since) ? null : file;
       } catch (IOException failure) {
         log.warn("a part of an image cannot be deleted: {}", failure.getMessage());
-        return false;
+        return file;
       }
-    });
+    }));
     images.values().removeIf(image -> image.isUnused(files::containsKey));
   }
 }

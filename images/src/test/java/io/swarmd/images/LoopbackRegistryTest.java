@@ -226,6 +226,20 @@ class LoopbackRegistryTest {
     assertThat(coming.open(TestImage.digest(image.layers.getLast()), 0)).as("from the Engine").isEmpty();
   }
 
+  /** The reader and the fetching thread both create the file. */
+  @Test
+  void aPartCanBeReadRightAfterItWasAskedFor() throws Exception {
+    String small = TestImage.digest(image.layers.getLast());
+    Manifest manifest = image.platform();
+    Nodes nodes = new Nodes((_, _) -> new ByteArrayInputStream(image.layers.getLast()));
+    for (int time = 0; time < 3000; time++) {
+      ReceivedImage coming = new ReceivedParts(folder, () -> now).receive(manifest, nodes, (_, _) -> Optional.empty());
+      try (InputStream part = coming.open(small, 0).orElseThrow()) {
+        assertThat(part.readAllBytes()).isEqualTo(image.layers.getLast());
+      }
+    }
+  }
+
   @Test
   @Tag("images-between-nodes-27")
   void aFullDiskEndsTheTransferWithTheReason() throws Exception {
