@@ -106,6 +106,8 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
     private static final int TIMES = 3;
     /** The JVMs of {@code swarmd} managers get faster until they have handled some 40,000 tasks. */
     private static final int WARM_UP_ROUNDS = 8;
+    /** One garbage collection changes a step of a tenth of a second by a third, so a median needs many of them. */
+    private static final int SHORT_TIMES = 20;
 
     private Tasks() {}
 
@@ -127,17 +129,9 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
         for (int round = 0; round < WARM_UP_ROUNDS; round++) {
           turns.warmUp(swarm -> swarm.upAndDown(trial.size(5000)));
         }
-        for (int time = 0; time < TIMES; time++) {
-          if (trial.wants(Row.TASKS_10000)) {
-            turns.measure(Row.TASKS_10000, swarm -> swarm.upAndDown(trial.size(10_000)).getFirst());
-          }
-          if (trial.wants(Row.TASKS_1000_WARM)) {
-            turns.measure(Row.TASKS_1000_WARM, swarm -> swarm.upAndDown(trial.size(1000)).getFirst());
-          }
-          if (trial.wants(Row.UPDATE)) {
-            turns.measure(Row.UPDATE, swarm -> swarm.update(trial.size(1000), trial.size(100)));
-          }
-        }
+        turns.repeat(Row.TASKS_10000, TIMES, swarm -> swarm.upAndDown(trial.size(10_000)).getFirst());
+        turns.repeat(Row.TASKS_1000_WARM, trial.size(SHORT_TIMES), swarm -> swarm.upAndDown(trial.size(1000)).getFirst());
+        turns.repeat(Row.UPDATE, TIMES, swarm -> swarm.update(trial.size(1000), trial.size(100)));
       }
     }
 
@@ -158,8 +152,8 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
   private static final class Teams {
 
     private static final int WORKERS = 100;
-    private static final int WARM_UP_ROUNDS = 2;
-    private static final int TIMES = 3;
+    private static final int WARM_UP_ROUNDS = 6;
+    private static final int TIMES = 10;
 
     private Teams() {}
 
@@ -176,12 +170,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
             var _ = step.applyAsDouble(swarm);
           }));
         }
-        // Row by row, so that the sides take turns to begin in each.
-        steps.forEach((row, step) -> {
-          for (int time = 0; time < trial.size(TIMES); time++) {
-            turns.measure(row, step);
-          }
-        });
+        steps.forEach((row, step) -> turns.repeat(row, trial.size(TIMES), step));
       }
     }
   }

@@ -3,6 +3,7 @@ package io.swarmd.bench.compare;
 import io.swarmd.bench.measure.OtherPrograms;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +21,8 @@ final class Turns implements AutoCloseable {
 
   private final Trial trial;
   private final Map<Side, Swarm> swarms = new EnumMap<>(Side.class);
-  private boolean lastFirst;
+  /** The steps in which the last side begins next time. Two steps that follow each other would else never change their order. */
+  private final Set<Set<Row>> lastFirst = new HashSet<>();
 
   Turns(Trial trial) {
     this.trial = trial;
@@ -57,13 +59,23 @@ final class Turns implements AutoCloseable {
     each(Set.of(row), swarm -> Map.of(row, step.applyAsDouble(swarm)));
   }
 
+  /** Measures a row several times, if it is wanted. */
+  void repeat(Row row, int times, ToDoubleFunction<Swarm> step) {
+    for (int time = 0; time < times && trial.wants(row); time++) {
+      measure(row, step);
+    }
+  }
+
   /** Runs the step once on every side and records its figures for these rows. */
   void each(Set<Row> rows, Function<Swarm, Map<Row, Double>> step) {
     List<Side> order = new ArrayList<>(swarms.keySet());
-    for (Side side : lastFirst ? order.reversed() : order) {
+    boolean reversed = lastFirst.remove(rows);
+    if (!reversed) {
+      lastFirst.add(rows);
+    }
+    for (Side side : reversed ? order.reversed() : order) {
       step(side, rows, () -> step.apply(swarms.get(side)));
     }
-    lastFirst = !lastFirst;
   }
 
   private void step(Side side, Set<Row> rows, Supplier<Map<Row, Double>> step) {
