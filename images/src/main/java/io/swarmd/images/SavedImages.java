@@ -47,22 +47,24 @@ public final class SavedImages {
 
     private Optional<SavedImage> image = Optional.empty();
     private Instant used = clock.instant();
+    private boolean swept;
 
-    synchronized SavedImage get(String id) throws IOException {
-      if (image.isEmpty()) {
+    /** Empty if a sweep has taken this slot since the caller found it. */
+    synchronized Optional<SavedImage> get(String id) throws IOException {
+      if (image.isEmpty() && !swept) {
         image = Optional.of(save(id));
       }
       used = clock.instant();
-      return image.get();
+      return image;
     }
 
-    synchronized boolean deleteUnused(String id) {
-      if (used.plus(KEPT).isAfter(clock.instant())) {
-        return false;
+    synchronized void deleteUnused(String id) {
+      if (!swept && !used.plus(KEPT).isAfter(clock.instant())) {
+        delete(file(id));
+        image = Optional.empty();
+        swept = true;
+        slots.remove(id, this);
       }
-      delete(file(id));
-      image = Optional.empty();
-      return true;
     }
   }
 
@@ -114,7 +116,11 @@ public final class SavedImages {
 
   /** The parts of an image; blocks while the Engine saves it. */
   public SavedImage get(String id) throws IOException {
-    return slots.computeIfAbsent(id, none -> new Slot()).get(id);
+    Optional<SavedImage> image = Optional.empty();
+    while (image.isEmpty()) {
+      image = slots.computeIfAbsent(id, none -> new Slot()).get(id);
+    }
+    return image.get();
   }
 
   /** The manifest of an image; the image is saved only if the manifest is not known yet. */
@@ -155,6 +161,6 @@ public final class SavedImages {
 
   /** Deletes files that nobody has read for a while. Readers that have one open are not disturbed. */
   public void sweep() {
-    slots.entrySet().removeIf(slot -> slot.getValue().deleteUnused(slot.getKey()));
+    slots.forEach((id, slot) -> slot.deleteUnused(id));
   }
 }
