@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
  *
  * @param namespaces the namespaces that the process gets
  * @param enterNetwork command prefix that enters the task's own network
+ * @param counters files of groups that only count; a task runs without them, too
  * @param cgroups files to write the pid to
  * @param setup lines that set up mounts and host name, before the user changes
  * @param workingDirectory where the command runs
@@ -22,6 +23,7 @@ import java.util.stream.Collectors;
 record LaunchScript(
     Namespaces namespaces,
     List<String> enterNetwork,
+    List<Path> counters,
     List<Path> cgroups,
     List<String> setup,
     String workingDirectory,
@@ -59,6 +61,8 @@ record LaunchScript(
     if (namespaces.available()) {
       lines.addAll(trapSignals());
     }
+    // Joining a group is slow, and the task counts as started once the pid is recorded.
+    counters.forEach(group -> lines.add("echo 0 2>/dev/null >" + quoted(group.toString())));
     // The shell opens this file before /proc is mounted again, so it holds the pid as seen by the whole machine.
     lines.add("read -r stat </proc/self/stat");
     lines.add("pid=${stat%% *}");
@@ -91,11 +95,6 @@ record LaunchScript(
   private List<String> runAndRecordEnd(TaskDirectory directory) {
     return List.of("exec 9>&2 2>/dev/null", "running=1", words(command) + " 2>&9 9>&-", "code=$?",
         "echo >" + quoted(directory.commandEnded().toString()), "exit $code");
-  }
-
-  /** The line that joins a group which only counts. A task runs without it, too. */
-  static String joinIfPossible(Path group) {
-    return "echo 0 2>/dev/null >" + quoted(group.toString());
   }
 
   /** A script that runs another command in the task's working directory and cgroups. */

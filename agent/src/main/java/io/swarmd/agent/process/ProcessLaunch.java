@@ -48,8 +48,8 @@ final class ProcessLaunch {
   void write() throws IOException {
     List<Path> limiting = cgroups();
     List<String> settling = new ArrayList<>();
-    context.cgroups().createForCounters(taskId).stream().filter(group -> !limiting.contains(group))
-        .map(LaunchScript::joinIfPossible).forEach(settling::add);
+    List<Path> counting =
+        context.cgroups().createForCounters(taskId).stream().filter(group -> !limiting.contains(group)).toList();
     if (context.namespaces().available()) {
       settling.add(network.mounts(directory).mountLine(directory));
       settling.addAll(Namespaces.setHostname(spec.hostname()));
@@ -57,7 +57,7 @@ final class ProcessLaunch {
       settling.addAll(volumes.mountLines());
     }
     LaunchScript script = new LaunchScript(
-        context.namespaces(), network.enterCommand(), limiting, settling, workingDirectory(), spec.stopSignal(),
+        context.namespaces(), network.enterCommand(), counting, limiting, settling, workingDirectory(), spec.stopSignal(),
         asUser(spec.command()));
     directory.write(script.outer(directory),
         context.namespaces().available() ? Optional.of(script.inner(directory)) : Optional.empty());

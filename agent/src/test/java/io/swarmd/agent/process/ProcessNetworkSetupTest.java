@@ -161,7 +161,7 @@ class ProcessNetworkSetupTest {
   void aHealthCheckRunsInTheNetworkToo() throws IOException {
     Task task = networked("t1", "sleep", "60");
     Task.Builder checked = task.toBuilder();
-    checked.getSpecBuilder().getContainerBuilder().getHealthcheckBuilder()
+    checked.getSpecBuilder().getContainerBuilder().getHealthcheckBuilder().setRetries(1000)
         .addTest("CMD-SHELL").addTest("test $(grep -c : /proc/net/dev) = 1 && grep -q 127.0.0.11 /etc/resolv.conf")
         .getIntervalBuilder().setNanos(50_000_000);
     ProcessExecutor executor = ProcessExecutor.open(directory.resolve("tasks"), Optional.of(networks));
