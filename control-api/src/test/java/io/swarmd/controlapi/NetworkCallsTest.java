@@ -172,7 +172,12 @@ class NetworkCallsTest {
     control.store.commit(task.build());
     removalRefused("network net is in use by task t", network.getId());
 
+    String other = control.create(ControlFixture.spec("other")).getId();
+    control.store.commit(task.setServiceId(other).build());
+    removalRefused("network net is in use by task t", network.getId());
+
     control.store.commit(task.setDesiredState(TaskState.SHUTDOWN).build());
+    control.store.commit(task.setId("of-removed").setServiceId(user.getId()).setDesiredState(TaskState.RUNNING).build());
     control.call(stub -> stub.removeNetwork(RemoveNetworkRequest.newBuilder().setNetworkId(network.getId()).build()));
     assertThat(control.store.view().all(io.swarmd.store.Table.NETWORK)).isEmpty();
   }

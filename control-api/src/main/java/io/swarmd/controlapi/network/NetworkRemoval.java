@@ -58,13 +58,15 @@ public final class NetworkRemoval {
     view.find(Index.SERVICE_BY_NETWORK, network.getId()).stream().findFirst().ifPresent(service -> {
       throw Refusal.failedPrecondition(inUse + "service " + ObjectNames.of(service));
     });
-    view.find(Index.TASK_BY_NETWORK, network.getId()).stream().filter(NetworkRemoval::lives).findFirst()
+    view.find(Index.TASK_BY_NETWORK, network.getId()).stream().filter(task -> lives(task, view)).findFirst()
         .ifPresent(task -> {
           throw Refusal.failedPrecondition(inUse + "task " + ObjectNames.of(task));
         });
   }
 
-  private static boolean lives(Task task) {
-    return TaskStates.wanted(task) && !TaskStates.terminal(task);
+  /** Tasks of a removed service are stopped by a later transaction, and {@code docker stack rm} does not wait for that. */
+  private static boolean lives(Task task, StoreView view) {
+    return TaskStates.wanted(task) && !TaskStates.terminal(task)
+        && (task.getServiceId().isEmpty() || view.get(Table.SERVICE, task.getServiceId()).isPresent());
   }
 }
