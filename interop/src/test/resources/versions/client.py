@@ -1,7 +1,8 @@
-"""Asks the hosts in turn without a pause, and prints each answer. All but those marked "open" have a new connection."""
+"""Asks the hosts in turn, and prints each answer. All but those marked "open" have a new connection."""
 import http.client
 import itertools
 import sys
+import time
 
 
 def ask(connection):
@@ -23,3 +24,4 @@ for number, host in enumerate(itertools.cycle(sys.argv[1:])):
     one = connect(host)
     print(ask(one), flush=True)
     one.close()
+    time.sleep(0.003)  # limits the rate: a port is kept for 60 s after its use, and there are 28,232

@@ -46,6 +46,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -298,12 +299,13 @@ class ReachingTasksTest {
   private static void aMemberHasItsRightsOnly() {
     User alice = User.newBuilder().setName("alice").setWay(User.Way.CERTIFICATE).build();
     for (String manager : List.of("m2", "m3")) {
-      ControlGrpc.ControlBlockingStub control = swarm.control(manager).withInterceptors(CallingUser.sending(() -> alice));
+      Supplier<ControlGrpc.ControlBlockingStub> control =
+          () -> swarm.control(manager).withInterceptors(CallingUser.sending(() -> alice));
       assertThat(await().atMost(PATIENCE).ignoreExceptions().until(
-          () -> control.listTasks(ListTasksRequest.getDefaultInstance()), Objects::nonNull).getTasksList()).isEmpty();
+          () -> control.get().listTasks(ListTasksRequest.getDefaultInstance()), Objects::nonNull).getTasksList()).isEmpty();
       SecretSpec.Builder secret = SecretSpec.newBuilder().setData(ByteString.copyFromUtf8("x"));
       secret.getAnnotationsBuilder().setName("pay_pw");
-      assertThatThrownBy(() -> control.createSecret(CreateSecretRequest.newBuilder().setSpec(secret).build()))
+      assertThatThrownBy(() -> control.get().createSecret(CreateSecretRequest.newBuilder().setSpec(secret).build()))
           .hasMessageStartingWith("PERMISSION_DENIED: user alice may not create secret pay_pw");
       assertThatThrownBy(() -> at(manager).withInterceptors(CallingUser.sending(() -> alice))
           .findTask(FindTaskRequest.newBuilder().setReference(taskOn("m3")).build())).hasMessageStartingWith("NOT_FOUND");

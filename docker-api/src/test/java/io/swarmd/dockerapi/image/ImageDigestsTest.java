@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -231,7 +232,9 @@ class ImageDigestsTest {
     EngineApi whole = EngineApi.start(List.of(ofTeam), new Program("1", "m1", "x86_64", "6", "Linux", 1, 1, directory.toString()),
         new Manager(channel), LocalEngine.at("unix://" + directory.resolve("engine")));
     try (whole) {
-      assertThat(find("private/web:1")).contains("sha256:new");
+      // The first request for the policy may take longer than the server waits.
+      assertThat(Awaitility.await().until(() -> find("private/web:1"), answer -> !answer.startsWith("HTTP/1.1 403")))
+          .contains("sha256:new");
       assertThat(find("myapp:1")).startsWith("HTTP/1.1 401");
       assertThat(asked).containsExactly("private/web:1 with e30=", "myapp:1 with e30=");
       assertThat(new UnixRequest(directory.resolve("s")).ask("GET /images/myapp:1/json")).startsWith("HTTP/1.1 404");
