@@ -62,7 +62,7 @@ public final class AuditLog implements CommitListener, AutoCloseable {
   /** @param directory is made when there is something to write */
   public AuditLog(Environment environment, Metrics metrics, Path directory, Optional<SyslogAddress> syslog) {
     this(environment, metrics, new AuditFiles(directory, AuditFiles.KEPT_BYTES, AuditFiles.DAY_BYTES),
-        syslog.map(address -> new Syslog(environment, metrics, address)));
+        syslog.map(address -> new Syslog(environment, metrics, address, directory.resolveSibling("audit-syslog-behind"))));
   }
 
   AuditLog(Environment environment, Metrics metrics, AuditFiles files, Optional<Syslog> syslog) {

@@ -19,9 +19,13 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +40,8 @@ final class Syslog implements AutoCloseable {
 
   static final int MOST_WAITING_BYTES = 16 << 20;
   static final Duration RETRY = Duration.ofSeconds(5);
+  /** A server that accepts a connection and reads nothing gives no error. */
+  static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
 
   private static final Logger log = LoggerFactory.getLogger(Syslog.class);
   private static final int LONGEST_DATAGRAM = 65_000;
@@ -50,45 +56,91 @@ final class Syslog implements AutoCloseable {
 
   private record Connection(Closeable socket, Sender sender) {}
 
+  private record Message(byte[] bytes, long version, Instant queued) {}
+
+  private final Environment environment;
   private final Metrics metrics;
   private final SyslogAddress address;
+  /** Exists while the server does not take lines, and has the first version that it lacks. */
+  private final Path behindMark;
   private final EventLoop loop;
   /** Guarded by this. The first one stays here until it is sent. */
-  private final Queue<byte[]> waiting = new ArrayDeque<>();
+  private final Queue<Message> waiting = new ArrayDeque<>();
   private long waitingBytes;
   private boolean failing;
+  private boolean marked;
+  /** The first version of the lines that are dropped now. */
+  private OptionalLong dropped = OptionalLong.empty();
   private volatile Connection connection;
 
-  Syslog(Environment environment, Metrics metrics, SyslogAddress address) {
+  Syslog(Environment environment, Metrics metrics, SyslogAddress address, Path behindMark) {
+    this.environment = environment;
     this.metrics = metrics;
     this.address = address;
+    this.behindMark = behindMark;
     this.loop = environment.newLoop("audit-syslog");
+    markedVersion().ifPresent(first -> {
+      marked = true;
+      send(gap(first, "the manager stopped while they waited"));
+    });
+  }
+
+  private OptionalLong markedVersion() {
+    try {
+      return OptionalLong.of(Long.parseLong(Files.readString(behindMark).strip()));
+    } catch (IOException | NumberFormatException unreadable) {
+      return Files.exists(behindMark) ? OptionalLong.of(1) : OptionalLong.empty();
+    }
+  }
+
+  private Line gap(long first, String why) {
+    return Line.begin(environment.now(), first).with("action", Line.GAP)
+        .with("detail", "syslog may lack this manager's entries from version " + first + " up to this line: " + why);
   }
 
   synchronized void send(Line line) {
-    String sender = address.sender().matches("[!-~]{1,255}") ? address.sender() : "-";
-    byte[] message = ("<" + (line.isGap() || line.get("action").equals(Line.REFUSED) ? WARNING : INFO) + ">1 "
-        + line.at().truncatedTo(ChronoUnit.MICROS) + " " + sender + " swarmd - audit - " + line.json()).getBytes(UTF_8);
-    if (waitingBytes + message.length > MOST_WAITING_BYTES) {
+    Message message = message(line);
+    if (dropped.isPresent() || waitingBytes + message.bytes().length > MOST_WAITING_BYTES) {
+      dropped = OptionalLong.of(dropped.orElse(line.version()));
       metrics.count(AuditLog.LOST, 1, "output", "syslog");
       failed("it does not take the lines");
       return;
     }
     if (waiting.isEmpty()) {
       loop.execute(this::sendAll);
+    } else if (waiting.peek().queued().plus(LONGEST_WAIT).isBefore(message.queued())) {
+      failed("it does not take the lines");
     }
-    waiting.add(message);
-    waitingBytes += message.length;
+    add(message);
   }
 
-  private synchronized byte[] first() {
+  private Message message(Line line) {
+    String sender = address.sender().matches("[!-~]{1,255}") ? address.sender() : "-";
+    return new Message(("<" + (line.isGap() || line.get("action").equals(Line.REFUSED) ? WARNING : INFO) + ">1 "
+        + line.at().truncatedTo(ChronoUnit.MICROS) + " " + sender + " swarmd - audit - " + line.json()).getBytes(UTF_8),
+        line.version(), environment.now());
+  }
+
+  private void add(Message message) {
+    waiting.add(message);
+    waitingBytes += message.bytes().length;
+  }
+
+  private synchronized Message first() {
     return waiting.peek();
   }
 
   /** Returns the next message, or null. */
-  private synchronized byte[] sent() {
-    waitingBytes -= waiting.remove().length;
+  private synchronized Message sent() {
+    waitingBytes -= waiting.remove().bytes().length;
+    if (dropped.isPresent() && waitingBytes <= MOST_WAITING_BYTES / 2) {
+      add(message(gap(dropped.getAsLong(), "too many waited for the server")));
+      dropped = OptionalLong.empty();
+    }
     if (waiting.isEmpty()) {
+      if (marked) {
+        mark();
+      }
       failing = false;
       metrics.gauge(AuditLog.FAILING, 0, "output", "syslog");
     }
@@ -98,19 +150,34 @@ final class Syslog implements AutoCloseable {
   private synchronized void failed(String why) {
     if (!failing) {
       log.error("the audit log cannot be sent to {}: {}", address, why);
-      metrics.gauge(AuditLog.FAILING, 1, "output", "syslog");
+      mark();
     }
+    metrics.gauge(AuditLog.FAILING, 1, "output", "syslog");
     failing = true;
+  }
+
+  /** Lines that wait are lost when the manager stops. The mark makes its next start send a gap for them. */
+  private synchronized void mark() {
+    marked = !waiting.isEmpty();
+    try {
+      if (marked) {
+        Files.writeString(behindMark, waiting.peek().version() + "\n");
+      } else {
+        Files.deleteIfExists(behindMark);
+      }
+    } catch (IOException failed) {
+      log.debug("{} cannot be changed: {}", behindMark, FailureMessage.of(failed));
+    }
   }
 
   private void sendAll() {
     boolean used = connection != null;
     try {
-      for (byte[] message = first(); message != null; message = sent()) {
+      for (Message message = first(); message != null; message = sent()) {
         if (connection == null) {
           connection = connect();
         }
-        connection.sender().send(message);
+        connection.sender().send(message.bytes());
       }
     } catch (IOException failed) {
       disconnect();
@@ -125,20 +192,24 @@ final class Syslog implements AutoCloseable {
     if (address.scheme().equals("unix")) {
       return connectLocally();
     }
-    InetSocketAddress server = new InetSocketAddress(InetAddress.getByName(address.place()), address.port());
     if (address.scheme().equals("udp")) {
       DatagramChannel channel = DatagramChannel.open();
+      // The name is resolved for each message, as UDP never notices a server that has moved. Java caches the answer.
       return new Connection(channel,
-          message -> channel.send(ByteBuffer.wrap(message, 0, Math.min(message.length, LONGEST_DATAGRAM)), server));
+          message -> channel.send(ByteBuffer.wrap(message, 0, Math.min(message.length, LONGEST_DATAGRAM)), server()));
     }
     SocketChannel channel = SocketChannel.open();
     try {
-      channel.socket().connect(server, CONNECT_MILLIS);
+      channel.socket().connect(server(), CONNECT_MILLIS);
     } catch (IOException failed) {
       channel.close();
       throw failed;
     }
     return new Connection(channel, message -> write(channel, (message.length + " ").getBytes(UTF_8), message)); // RFC 6587
+  }
+
+  private InetSocketAddress server() throws IOException {
+    return new InetSocketAddress(InetAddress.getByName(address.place()), address.port());
   }
 
   private Connection connectLocally() throws IOException {
@@ -180,6 +251,7 @@ final class Syslog implements AutoCloseable {
   public void close() {
     CompletableFuture.runAsync(() -> {}, loop).completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
     loop.close();
+    mark();
     disconnect();
   }
 

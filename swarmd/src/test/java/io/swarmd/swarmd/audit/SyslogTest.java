@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SimulatedEnvironment;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -18,7 +19,11 @@ import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,10 +37,72 @@ class SyslogTest {
   private static final String MESSAGE = "<110>1 2026-12-22T12:03:07.123456Z m1 swarmd - audit - " + LINE.json();
 
   private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
+  @TempDir private Path directory;
+
+  private Syslog syslog(String address) {
+    return new Syslog(environment, Metrics.NONE, SyslogAddress.parse(address, "m1"), directory.resolve("behind"));
+  }
 
   private void send(String address) {
-    new Syslog(environment, Metrics.NONE, SyslogAddress.parse(address, "m1")).send(LINE);
+    syslog(address).send(LINE);
     environment.runDue();
+  }
+
+  /** Starts a server, and returns its lines up to the first one that has the text. */
+  private List<String> linesUpTo(String text, Path socket) throws Exception {
+    try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      server.bind(UnixDomainSocketAddress.of(socket));
+      FutureTask<List<String>> read = new FutureTask<>(() -> {
+        List<String> lines = new ArrayList<>();
+        try (BufferedReader client = new BufferedReader(Channels.newReader(server.accept(), UTF_8))) {
+          while (lines.isEmpty() || !lines.getLast().contains(text)) {
+            lines.add(client.readLine());
+          }
+        }
+        return lines;
+      });
+      Thread.startVirtualThread(read);
+      environment.runFor(Syslog.RETRY.plusSeconds(1));
+      return read.get();
+    }
+  }
+
+  @Test
+  void linesPastTheLimitBecomeAGap() throws Exception {
+    Path socket = directory.resolve("log");
+    Syslog syslog = syslog("unix://" + socket);
+    for (int version = 1; version <= 20; version++) {
+      syslog.send(Line.begin(LINE.at(), version).with("detail", "x".repeat(1_000_000)));
+    }
+    environment.runDue();
+    List<String> lines = linesUpTo("gap", socket);
+    assertThat(lines.size()).as("16 lines and the gap").isEqualTo(17);
+    assertThat(lines.getLast()).startsWith("<108>").contains("entries from version 17 up to this line: too many waited");
+    assertThat(directory.resolve("behind")).doesNotExist();
+  }
+
+  /** The loop does not run here, like one that a server holds in a write. */
+  @Test
+  void aLineThatWaitsTooLongIsAFailure() {
+    Syslog syslog = syslog("unix://" + directory.resolve("log"));
+    syslog.send(LINE);
+    environment.shiftWallClock(Syslog.LONGEST_WAIT);
+    syslog.send(LINE);
+    assertThat(directory.resolve("behind")).doesNotExist();
+    environment.shiftWallClock(Duration.ofSeconds(1));
+    syslog.send(LINE);
+    assertThat(directory.resolve("behind")).hasContent("7");
+  }
+
+  @Test
+  void linesThatWaitedAtACrashBecomeAGap() throws Exception {
+    send("unix://" + directory.resolve("never"));
+    Path socket = directory.resolve("log");
+    syslog("unix://" + socket).send(Line.begin(LINE.at(), 8).with("user", "later"));
+    List<String> lines = linesUpTo("later", socket);
+    assertThat(lines).hasSize(2);
+    assertThat(lines.getFirst()).contains("entries from version 7 up to this line: the manager stopped");
+    assertThat(directory.resolve("behind")).doesNotExist();
   }
 
   @Test
@@ -63,7 +130,7 @@ class SyslogTest {
   }
 
   @Test
-  void linesWaitForAServerThatComesLater(@TempDir Path directory) throws IOException {
+  void linesWaitForAServerThatComesLater() throws IOException {
     Path socket = directory.resolve("log");
     send("unix://" + socket);
     try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
