@@ -194,6 +194,8 @@ class LoginTest {
     assertThat(swarmctl("-H unix://" + node.socket() + " service ls").orFail()).contains("shop_web", "pay_web");
     await().untilAsserted(() -> assertThat(swarmctl("-H unix://" + node.socket() + " audit --user " + ALICE).orFail())
         .contains("swarmctl login", "shop_web"));
+    assertThat(swarmctl("-H unix://" + node.socket() + " audit --user swarmd --format json").orFail())
+        .as("the first login makes the users' CA").contains("IssueUserCertificate");
 
     assertThat(swarmctl("logout " + address).orFail()).contains("Logged out");
     assertThat(docker("service ls").refusal()).contains("run 'swarmctl login'");
@@ -208,6 +210,9 @@ class LoginTest {
     assertThat(login().refusal()).contains("the code expired");
     provider.user("mallory@example.org", "guests");
     assertThat(login().refusal()).contains("user mallory@example.org has no role", "oidc:guests");
+    String audit = "-H unix://" + node.socket() + " audit --user ";
+    await().untilAsserted(() -> assertThat(swarmctl(audit + "mallory@example.org").orFail()).contains("refused", "has no role"));
+    assertThat(swarmctl(audit + "root").orFail()).doesNotContain("has no role");
     assertThat(anonymous("/services").status()).isEqualTo(401);
     apply(policy.toBuilder().clearOidc().clearTeams().build());
     await().untilAsserted(() -> assertThat(login().refusal()).contains("offers no login"));
@@ -252,7 +257,7 @@ class LoginTest {
     login().orFail();
     UserCA signer = ofBackup();
     save(signer, User.newBuilder().setName(ALICE).addGroups("oidc:shop-devs"),
-        Instant.now().minus(Duration.ofHours(12)).plusSeconds(5));
+        Instant.now().minus(Duration.ofHours(12)).plusSeconds(12));
     Iterator<WatchMessage> open = WatchGrpc.newBlockingStub(connector().apply("docker-context:work")).watch(watchOf("config"));
     open.next();
     assertThatThrownBy(open::next).isInstanceOf(StatusRuntimeException.class);

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.swarmd.api.v1.CheckIdTokenRequest;
 import io.swarmd.api.v1.CheckUserCertificateRequest;
 import io.swarmd.api.v1.GetLoginProviderRequest;
 import io.swarmd.api.v1.IssueUserCertificateRequest;
@@ -90,9 +91,20 @@ public final class Logins extends Handler.Abstract {
     } catch (StatusRuntimeException refused) {
       Failure failure = failure(refused);
       if (failure.status() == 401 || failure.status() == 403) {
-        audit.refused(CallingUser.UNKNOWN.toBuilder().setAddress(call.client()).build(), CALL, failure.getMessage());
+        audit.refused((failure.status() == 403 ? userOfToken(call) : CallingUser.UNKNOWN).toBuilder()
+            .setAddress(call.client()).build(), CALL, failure.getMessage());
       }
       throw failure;
+    }
+  }
+
+  /** Names a user whose token is good, and who has no role. */
+  private User userOfToken(Call call) {
+    try {
+      return manager().checkIdToken(CheckIdTokenRequest.newBuilder().setIdToken(call.body().path("idToken").asText()).build())
+          .getUser();
+    } catch (StatusRuntimeException unanswered) {
+      return CallingUser.UNKNOWN;
     }
   }
 

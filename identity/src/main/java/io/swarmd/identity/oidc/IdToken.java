@@ -28,6 +28,8 @@ final class IdToken {
   private static final int LONGEST = 64 * 1024;
   private static final int LONGEST_NAME = 256;
   private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
+  /** A token may be valid for a day, and must not start new logins for that long. Some providers date it back by 5 minutes. */
+  private static final Duration OLDEST = Duration.ofMinutes(10);
   /** Without "none" and HMAC: anybody can make those with public values. */
   private static final Map<String, String> SIGNATURES = Map.of("RS256", "SHA256withRSA", "ES256", "SHA256withECDSAinP1363Format");
 
@@ -102,11 +104,16 @@ final class IdToken {
       throw refused("is not from the issuer " + provider.getIssuer());
     }
     String client = provider.getClientId();
-    if (!texts(claims.path("aud")).contains(client) || (claims.has("azp") && !client.equals(claims.get("azp").textValue()))) {
+    List<String> audiences = texts(claims.path("aud"));
+    if (!audiences.contains(client)
+        || ((claims.has("azp") || audiences.size() > 1) && !client.equals(claims.path("azp").textValue()))) {
       throw refused("is not for the client " + client);
     }
     if (!now.isBefore(expiry().plus(CLOCK_SKEW))) {
       throw refused("expired at " + expiry());
+    }
+    if (now.isAfter(time("iat").plus(OLDEST))) {
+      throw refused("was issued at " + time("iat") + ", more than " + OLDEST.toMinutes() + " minutes ago by the leader's clock");
     }
     if (claims.has("nbf") && now.isBefore(time("nbf").minus(CLOCK_SKEW))) {
       throw refused("is not valid before " + time("nbf"));

@@ -41,7 +41,7 @@ final class DeviceFlow {
   }
 
   static String idToken(Invocation in, LoginProvider provider) throws IOException {
-    if (provider.getDeviceAuthorizationEndpoint().isEmpty()) {
+    if (provider.getDeviceAuthorizationEndpoint().isEmpty() || provider.getTokenEndpoint().isEmpty()) {
       throw new CommandException("the provider " + provider.getIssuer() + " does not offer the device flow");
     }
     try (ProviderClient client = new ProviderClient(provider.getCaCertificates())) {
@@ -58,8 +58,9 @@ final class DeviceFlow {
       throw refusal(code);
     }
     String whole = text(code, "verification_uri_complete");
-    in.err().println("Open " + (whole.isEmpty() ? text(code, "verification_uri") : whole) + " in a browser, and "
-        + (whole.isEmpty() ? "enter" : "confirm") + " the code " + text(code, "user_code"));
+    String advice = "Open " + (whole.isEmpty() ? text(code, "verification_uri") : whole) + " in a browser, and "
+        + (whole.isEmpty() ? "enter" : "confirm") + " the code " + text(code, "user_code");
+    in.err().println(advice.replaceAll("[\\p{Cc}\\p{Cf}]", " ")); // the provider must not control the terminal
     in.err().flush();
     return code;
   }

@@ -15,6 +15,7 @@ import io.swarmd.api.Annotations;
 import io.swarmd.api.v1.AccessGrpc;
 import io.swarmd.api.v1.AuditEvent;
 import io.swarmd.api.v1.AuditEvent.Action;
+import io.swarmd.api.v1.LoginGrpc;
 import io.swarmd.api.v1.OpenConnection;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.ToTask;
@@ -143,7 +144,10 @@ public final class AuditedCalls implements ServerInterceptor {
     @Override
     public void close(Status status, Metadata trailers) {
       failed = !status.isOk();
-      if (status.getCode() == Status.Code.PERMISSION_DENIED) {
+      // The node makes the calls of a login, and reports their refusal with the user who tried it.
+      boolean ofLogin = LoginGrpc.SERVICE_NAME.equals(getMethodDescriptor().getServiceName())
+          && CallingUser.KEY.get(context) == null;
+      if (status.getCode() == Status.Code.PERMISSION_DENIED && !ofLogin) {
         AuditEvent.Builder event = Author.of(context).toBuilder().setAction(Action.REFUSED)
             .setDetail(Objects.requireNonNullElse(status.getDescription(), ""));
         if (request instanceof Message first) {

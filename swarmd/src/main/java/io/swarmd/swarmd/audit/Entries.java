@@ -10,6 +10,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.AuditEvent;
+import io.swarmd.api.v1.LoginGrpc;
 import io.swarmd.api.v1.User;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.history.SpecDifference;
@@ -29,6 +30,8 @@ final class Entries {
 
   /** More changed fields of one object are counted. */
   static final int MOST_FIELDS = 200;
+  /** This call changes something only to make the users' CA, which is not an act of the caller. */
+  private static final String FIRST_LOGIN = LoginGrpc.getIssueUserCertificateMethod().getBareMethodName();
 
   private Entries() {}
 
@@ -84,7 +87,9 @@ final class Entries {
     AuditEvent event = note.event();
     User user = event.getUser();
     Line line = Line.begin(note.at(), version);
-    if (event.hasUser()) {
+    if (event.getAction() == AuditEvent.Action.CHANGE && event.getCall().equals(FIRST_LOGIN)) {
+      line.with("user", "swarmd").with("by", "manager");
+    } else if (event.hasUser()) {
       line.with("user", user.getName()).with("by", word(user.getWay())).with("from", user.getAddress());
     } else if (event.getCount() == 0) {
       line.with("user", "root").with("by", "control-socket");

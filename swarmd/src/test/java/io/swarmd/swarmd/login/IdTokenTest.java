@@ -13,6 +13,7 @@ import io.swarmd.proto.ProviderClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
@@ -88,7 +89,7 @@ class IdTokenTest {
 
   @Test
   void aTokenNamesItsUser() {
-    assertThat(user(with("aud", List.of("other", FakeProvider.CLIENT_ID)))).isEqualTo(
+    assertThat(user(with("aud", List.of(FakeProvider.CLIENT_ID)))).isEqualTo(
         User.newBuilder().setWay(User.Way.OIDC).setName("alice@example.org").addGroups("oidc:shop-devs").build());
     assertThat(provider.endpoints().getScopesList()).containsExactly("openid", "email", "groups");
     use(fake.settings().toBuilder().setNameClaim("sub").setGroupsClaim("realm.roles"));
@@ -103,6 +104,12 @@ class IdTokenTest {
     assertRefused(with("aud", "other"), "is not for the client");
     assertRefused(with("azp", "other"), "is not for the client");
     assertRefused(with("exp", Instant.now().getEpochSecond() - 61), "expired");
+    assertRefused(with("aud", List.of("other", FakeProvider.CLIENT_ID)), "is not for the client");
+    Map<String, Object> shared = new HashMap<>(fake.claims());
+    shared.putAll(Map.of("aud", List.of("other", FakeProvider.CLIENT_ID), "azp", FakeProvider.CLIENT_ID));
+    assertThat(user(fake.token(shared)).getName()).isEqualTo("alice@example.org");
+    assertRefused(with("iat", Instant.now().getEpochSecond() - 700), "was issued at");
+    assertRefused(with("iat", null), "has no time");
     assertRefused(with("exp", null), "has no time");
     assertRefused(with("exp", 1e300), "has no time");
     assertRefused(with("nbf", Instant.now().getEpochSecond() + 600), "is not valid before");
