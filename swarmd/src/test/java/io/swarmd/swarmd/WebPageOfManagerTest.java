@@ -15,6 +15,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.AccessGrpc;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.ApplyPolicyRequest;
+import io.swarmd.api.v1.RemovePolicyRequest;
 import io.swarmd.api.v1.Team;
 import io.swarmd.dockerapi.login.FakeProvider;
 import io.swarmd.swarmd.flags.Options;
@@ -34,7 +35,9 @@ import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Scanner;
 import java.util.function.Supplier;
@@ -75,6 +78,9 @@ class WebPageOfManagerTest {
     return options;
   }
 
+  /** What the page's script keeps in each browser's storage. */
+  private final Map<HttpClient, String> keys = new HashMap<>();
+
   private HttpClient browser() throws Exception {
     return browser(new KeyManager[0]);
   }
@@ -98,7 +104,7 @@ class WebPageOfManagerTest {
   }
 
   private HttpResponse<String> get(HttpClient browser, String path) throws IOException, InterruptedException {
-    return browser.send(request(path).build(), BodyHandlers.ofString());
+    return browser.send(request(withKey(browser, path)).build(), BodyHandlers.ofString());
   }
 
   private HttpResponse<String> logIn(HttpClient browser, String password) throws IOException, InterruptedException {
@@ -187,8 +193,16 @@ class WebPageOfManagerTest {
   }
 
   private HttpResponse<String> post(HttpClient browser, String path, String json) throws IOException, InterruptedException {
-    return browser.send(request(path).header("Content-Type", "application/json")
+    HttpResponse<String> answer = browser.send(request(withKey(browser, path)).header("Content-Type", "application/json")
         .POST(BodyPublishers.ofString(json.replace('\'', '"'))).build(), BodyHandlers.ofString());
+    if (path.equals("/api/login/finish") && answer.statusCode() == 200) {
+      keys.put(browser, new JsonMapper().readTree(answer.body()).path("key").asText());
+    }
+    return answer;
+  }
+
+  private String withKey(HttpClient browser, String path) {
+    return keys.containsKey(browser) ? path + "?key=" + keys.get(browser) : path;
   }
 
   /** Goes to the provider, and returns what the page's script would then send to finish the login. */
@@ -220,7 +234,7 @@ class WebPageOfManagerTest {
   }
 
   private Live live(HttpClient browser) throws IOException, InterruptedException {
-    return new Live(browser.send(request("/api/live").build(), BodyHandlers.ofInputStream()).body());
+    return new Live(browser.send(request(withKey(browser, "/api/live")).build(), BodyHandlers.ofInputStream()).body());
   }
 
   private static Service create(LocalSwarm swarm, String name) {
@@ -251,6 +265,10 @@ class WebPageOfManagerTest {
       try (OwnPage page = OwnPage.of(options("--web-login", "--web-changes"))) {
         page.show(manager::ownManager);
         logInsAreChecked(provider, alice, bob);
+        for (String query : List.of("", "?key=", "?key=" + keys.get(bob))) {
+          assertThat(alice.send(request("/api/admitted" + query).build(), BodyHandlers.discarding()).statusCode())
+              .as("another port of the host gets the cookie, but not its key").isEqualTo(401);
+        }
         Live ofBob = live(bob);
         ofBob.until("\"service\":\"" + pay);
         Live ofAlice = live(alice);
@@ -277,6 +295,12 @@ class WebPageOfManagerTest {
         post(bob, "/api/logout", "{}");
         ofBob.until("event: again");
         assertThat(get(bob, "/api/admitted").statusCode()).isEqualTo(401);
+
+        apply(swarm, provider, "oidc:shop-devs");
+        assertThat(get(alice, "/api/admitted").statusCode()).isEqualTo(200);
+        AccessGrpc.newBlockingStub(manager.ownManager().orElseThrow()).removePolicy(RemovePolicyRequest.getDefaultInstance());
+        apply(swarm, provider, "oidc:shop-devs");
+        assertThat(get(alice, "/api/admitted").statusCode()).as("the policy was removed meanwhile").isEqualTo(401);
       } finally {
         alice.shutdownNow();
         bob.shutdownNow();

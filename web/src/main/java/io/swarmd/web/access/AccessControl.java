@@ -25,6 +25,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpCookie;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
@@ -199,7 +200,7 @@ public final class AccessControl {
       } else {
         UserSessions users = visits.sessions();
         String cookies = String.join("; ", request.getHeaders().getValuesList(HttpHeader.COOKIE));
-        Optional<User> known = users.user(users.ticket(Optional.of(cookies)), policy, Instant.now());
+        Optional<User> known = users.user(users.ticket(Optional.of(cookies), key(request)), policy, Instant.now());
         if (known.isEmpty()) {
           return Optional.of(new Refusal(401, "log in first", true));
         }
@@ -209,6 +210,13 @@ public final class AccessControl {
       RequestUser.set(request, visit.user());
       return visit.rights().isKnown() ? Optional.empty()
           : Optional.of(new Refusal(403, visit.refusal(), user.getWay() == User.Way.OIDC));
+    }
+
+    /** A key needs no decoding, so a malformed query cannot fail here. */
+    private static String key(Request request) {
+      String name = UserSessions.KEY + "=";
+      return Stream.ofNullable(request.getHttpURI().getQuery()).flatMap(query -> Stream.of(query.split("&")))
+          .filter(parameter -> parameter.startsWith(name)).findFirst().orElse(name).substring(name.length());
     }
 
     private static X509Certificate[] certificates(Request request) {

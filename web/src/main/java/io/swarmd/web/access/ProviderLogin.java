@@ -173,9 +173,11 @@ final class ProviderLogin {
       throw refuse(user, 403, visit.refusal());
     }
     UserSessions sessions = visits.sessions();
-    sessions.end(sessions.ticket(call.header("Cookie")));
+    sessions.end(sessions.ticket(call));
     visits.audit().loggedIn(user, "web page");
-    return new Reply.Text(200, "", cookie(sessions.cookie(), sessions.begin(user, settings, Instant.now()), Sessions.LONGEST));
+    String[] ticket = sessions.begin(user, settings, Instant.now()).split("\\.", 2);
+    return new Reply.File("application/json", cookie(sessions.cookie(), ticket[0], Sessions.LONGEST),
+        bytes(JsonNodeFactory.instance.objectNode().put(UserSessions.KEY, ticket[1]) + "\n"));
   }
 
   /** Exchanges the code for an ID token. */
@@ -210,7 +212,7 @@ final class ProviderLogin {
 
   private Reply logOut(Call call) {
     UserSessions sessions = visits.sessions();
-    sessions.end(sessions.ticket(call.header("Cookie")));
+    sessions.end(sessions.ticket(call));
     return new Reply.Text(200, "", cookie(sessions.cookie(), "", Duration.ZERO));
   }
 

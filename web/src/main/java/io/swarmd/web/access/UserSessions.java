@@ -2,6 +2,7 @@ package io.swarmd.web.access;
 
 import io.swarmd.api.v1.OidcProvider;
 import io.swarmd.api.v1.User;
+import io.swarmd.dockerapi.http.Call;
 import io.swarmd.model.access.Policy;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -21,6 +22,7 @@ final class UserSessions {
 
   static final int MAX = 10_000;
   static final int MAX_OF_USER = 20;
+  static final String KEY = "key";
 
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final int TICKET_BYTES = 32;
@@ -48,9 +50,19 @@ final class UserSessions {
     return HexFormat.of().formatHex(random);
   }
 
-  /** Returns the ticket in a {@code Cookie} header, or an empty text. */
-  String ticket(Optional<String> header) {
-    return value(header, cookie);
+  /**
+   * Returns the ticket that a request shows. It has two parts: browsers send the cookie to every port of the host, also to one
+   * that a team has published. The key is in the page's own storage, which no other port can read.
+   *
+   * @param header the {@code Cookie} header
+   * @param key the query parameter {@link #KEY}
+   */
+  String ticket(Optional<String> header, String key) {
+    return value(header, cookie) + "." + key;
+  }
+
+  String ticket(Call call) {
+    return ticket(call.header("Cookie"), call.text(KEY));
   }
 
   /** Returns a cookie's value in a {@code Cookie} header, or an empty text. Some clients put it in quotes. */
@@ -62,7 +74,7 @@ final class UserSessions {
 
   /** Returns the ticket of a new session. At a limit the oldest session ends, so one user cannot push out the others. */
   String begin(User user, OidcProvider provider, Instant now) {
-    String ticket = randomText();
+    String ticket = randomText() + "." + randomText();
     Session session = new Session(user, provider, now.plus(Sessions.LONGEST), new CompletableFuture<>());
     List<String> crowded;
     synchronized (this) {
@@ -83,6 +95,14 @@ final class UserSessions {
   synchronized Optional<User> user(String ticket, Policy policy, Instant now) {
     return Optional.ofNullable(sessions.get(ticket))
         .filter(session -> now.isBefore(session.end) && session.provider.equals(policy.message().getOidc())).map(Session::user);
+  }
+
+  void endAll() {
+    List<String> all;
+    synchronized (this) {
+      all = List.copyOf(sessions.keySet());
+    }
+    all.forEach(this::end);
   }
 
   void end(String ticket) {

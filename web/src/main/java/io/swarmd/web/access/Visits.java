@@ -1,9 +1,11 @@
 package io.swarmd.web.access;
 
+import com.google.protobuf.Timestamp;
 import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Object;
+import io.swarmd.api.Resource;
 import io.swarmd.api.Version;
 import io.swarmd.api.WatchMessage;
 import io.swarmd.api.WatchRequest;
@@ -45,6 +47,7 @@ public final class Visits implements AutoCloseable {
   private volatile Optional<Policy> last = Optional.empty();
   /** Runs only while there are streams. */
   private Optional<Context.CancellableContext> watching = Optional.empty();
+  private Timestamp policyCreated = Timestamp.getDefaultInstance();
   private Optional<Channel> audited = Optional.empty();
   private AuditReporter audit = AuditReporter.NONE;
 
@@ -76,10 +79,20 @@ public final class Visits implements AutoCloseable {
     List<ReadObjectsPart> parts = new ArrayList<>();
     ReplicaGrpc.newBlockingStub(own.channel().get()).withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)
         .readObjects(ReadObjectsRequest.newBuilder().setWithPolicy(true).build()).forEachRemaining(parts::add);
-    Optional<Policy> policy = parts.stream().flatMap(part -> part.getObjectsList().stream()).filter(Object::hasResource)
-        .findFirst().map(object -> Policy.of(object.getResource()));
+    Optional<Resource> stored = parts.stream().flatMap(part -> part.getObjectsList().stream()).filter(Object::hasResource)
+        .findFirst().map(Object::getResource);
+    stored.ifPresent(resource -> endSessionsOfOtherPolicy(resource.getMeta().getCreatedAt()));
+    Optional<Policy> policy = stored.map(Policy::of);
     last = policy;
     return new Copy(parts.getFirst().getVersion(), policy);
+  }
+
+  /** A policy with another time of creation was removed meanwhile, and that ends all logins. */
+  private synchronized void endSessionsOfOtherPolicy(Timestamp created) {
+    if (!created.equals(policyCreated)) {
+      policyCreated = created;
+      sessions.endAll();
+    }
   }
 
   synchronized AuditReporter audit() {
@@ -110,7 +123,7 @@ public final class Visits implements AutoCloseable {
   /** Registers a stream of the request that this thread serves; empty if its user has just lost access. */
   public Optional<OpenStream> open(Call call) {
     try {
-      OpenStream stream = new OpenStream(current(), sessions.ticket(call.header("Cookie")));
+      OpenStream stream = new OpenStream(current(), sessions.ticket(call));
       add(stream);
       // A change before the line above has not ended this stream.
       try {

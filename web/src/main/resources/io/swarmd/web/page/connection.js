@@ -18,6 +18,20 @@ let lastSign = 0;
 let hidden;
 let changed = () => {};
 
+/** Adds the key of a login at the provider. The cookie alone is no session, as other ports of this host get it too. */
+export function withKey(path) {
+  const key = storedKey();
+  return key ? `${path}${path.includes('?') ? '&' : '?'}key=${key}` : path;
+}
+
+function storedKey() {
+  try {
+    return localStorage.getItem('key');
+  } catch {
+    return undefined; // the browser blocks storage
+  }
+}
+
 function become(state) {
   if (connection.state !== state) {
     connection.state = state;
@@ -62,7 +76,7 @@ function forget() {
 /** Finds out why a stream was refused, as browsers do not say it. */
 async function askWhy() {
   try {
-    const answer = await fetch('api/admitted');
+    const answer = await fetch(withKey('api/admitted'));
     if (answer.status === 401 || answer.status === 403) {
       shutOut(answer.status, await answer.json());
       return;
@@ -79,7 +93,7 @@ async function askWhy() {
 export function connect() {
   disconnect();
   lastSign = Date.now();
-  source = new EventSource(`api/live?after=${encodeURIComponent(position)}`);
+  source = new EventSource(withKey(`api/live?after=${encodeURIComponent(position)}`));
   let user;
   source.addEventListener('user', event => {
     user = JSON.parse(event.data);
@@ -128,7 +142,7 @@ export function start(onChange) {
 export async function ask(path, body) {
   let answer;
   try {
-    answer = await fetch(path, body && {method: 'POST', headers: {'Content-Type': 'application/json'},
+    answer = await fetch(withKey(path), body && {method: 'POST', headers: {'Content-Type': 'application/json'},
       body: JSON.stringify(body)});
   } catch {
     throw new Error('swarmd does not answer');

@@ -15,7 +15,7 @@ export async function finishLogin() {
   }
   history.replaceState(null, '', redirect + (sessionStorage.getItem('page') ?? ''));
   try {
-    await ask('api/login/finish', {...Object.fromEntries(answer), redirect});
+    localStorage.setItem('key', (await ask('api/login/finish', {...Object.fromEntries(answer), redirect})).key);
   } catch (refused) {
     failure = refused.message;
   }

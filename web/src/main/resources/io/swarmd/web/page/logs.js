@@ -1,5 +1,6 @@
 // Shows log lines as they arrive.
 
+import {withKey} from './connection.js';
 import {list, make, show, write} from './dom.js';
 import {taskName} from './facts.js';
 import {ago, clock, state} from './words.js';
@@ -65,7 +66,7 @@ export function logs(serviceId) {
     lines.replaceChildren();
     showState(true);
     write(note, 'Asking the nodes…');
-    source = new EventSource(choice.value ? `api/tasks/${choice.value}/logs` : `api/services/${serviceId}/logs`);
+    source = new EventSource(withKey(choice.value ? `api/tasks/${choice.value}/logs` : `api/services/${serviceId}/logs`));
     source.addEventListener('begin', () => write(note, 'New lines appear here as they are written.'));
     source.addEventListener('line', event => {
       unseen.push(line(JSON.parse(event.data)));
