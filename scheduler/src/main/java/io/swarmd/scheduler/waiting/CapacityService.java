@@ -4,12 +4,15 @@ import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resources;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.CapacityGrpc;
 import io.swarmd.api.v1.ListNodeCapacitiesRequest;
 import io.swarmd.api.v1.ListNodeCapacitiesResponse;
 import io.swarmd.api.v1.NodeCapacity;
 import io.swarmd.api.v1.NodeRefusal;
+import io.swarmd.model.access.Rights;
 import io.swarmd.model.resource.Available;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.scheduler.Standing;
 import io.swarmd.scheduler.filter.Filters;
 import io.swarmd.scheduler.host.Charge;
@@ -61,10 +64,17 @@ public final class CapacityService extends CapacityGrpc.CapacityImplBase {
       ListNodeCapacitiesResponse.Builder answer =
           ListNodeCapacitiesResponse.newBuilder().addAllNodes(capacities(view, nodes(view, request)));
       if (!rights.seesAll()) {
-        answer.getNodesBuilderList().forEach(NodeCapacity.Builder::clearRefusals); // they are about the tasks of all teams
+        // Refusals are about the tasks of all teams.
+        answer.getNodesBuilderList().forEach(node -> node.clearRefusals().setTasks(ownTasks(node.getNodeId(), rights, view)));
       }
       return answer.build();
     });
+  }
+
+  private static int ownTasks(String nodeId, Rights member, StoreView view) {
+    return (int) view.find(Index.TASK_BY_NODE, nodeId).stream().filter(task -> Standing.of(task) == Standing.PLACED
+        && TaskStates.desired(task) <= TaskState.COMPLETE_VALUE
+        && Teams.of(task, view).filter(member.teams()::contains).isPresent()).count();
   }
 
   private static Collection<Node> nodes(StoreView view, ListNodeCapacitiesRequest request) {

@@ -3,22 +3,29 @@ package io.swarmd.scheduler.waiting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus.State;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.ListNodeCapacitiesRequest;
 import io.swarmd.api.v1.ListNodeCapacitiesResponse;
 import io.swarmd.api.v1.NodeCapacity;
 import io.swarmd.api.v1.NodeRefusal;
+import io.swarmd.api.v1.Team;
+import io.swarmd.api.v1.User;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.access.Policy;
 import io.swarmd.model.resource.GenericResources;
+import io.swarmd.proto.CallingUser;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.StoreFixture;
 import io.swarmd.store.state.StoreState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -99,6 +106,29 @@ class CapacityServiceTest {
     }
     assertThat(answers.getFirst().getNodesList()).extracting(NodeCapacity::getNodeId).containsExactly("n2");
     assertThat(answers.getLast().getNodesList()).extracting(NodeCapacity::getNodeId).containsExactly("n1", "n2");
+  }
+
+  @Test
+  void aMemberCountsItsOwnTasksAndSeesWhatAllHaveLeft() {
+    node("n1", State.READY);
+    for (String name : List.of("shop_web", "pay_web", "pay_db")) {
+      task(name, TaskState.RUNNING, "n1", 10, t -> t.setServiceId(name).getServiceAnnotationsBuilder().setName(name));
+    }
+    task("big", TaskState.PENDING, "", 200, t -> { });
+    SimulatedEnvironment environment = new SimulatedEnvironment(3);
+    StoreFixture store = StoreFixture.leading(environment);
+    store.commit(objects.toArray(Message[]::new));
+    store.commit(Policy.EXTENSION, new Policy(AccessPolicy.newBuilder()
+        .addTeams(Team.newBuilder().setName("shop").addStacks("shop").addMembers("alice")).build()).toResource(Optional.empty()));
+    List<ListNodeCapacitiesResponse> answers = new ArrayList<>();
+    Context.current().withValue(CallingUser.KEY, User.newBuilder().setName("alice").setWay(User.Way.SOCKET).build())
+        .run(() -> new CapacityService(store.store(), Runnable::run)
+            .listNodeCapacities(ListNodeCapacitiesRequest.getDefaultInstance(), into(answers)));
+    environment.runDue();
+    NodeCapacity n1 = answers.getFirst().getNodes(0);
+    assertThat(n1.getTasks()).isEqualTo(1);
+    assertThat(n1.getLeft().getMemoryBytes()).isEqualTo(70);
+    assertThat(n1.getRefusalsList()).isEmpty();
   }
 
   private static StreamObserver<ListNodeCapacitiesResponse> into(List<ListNodeCapacitiesResponse> answers) {
