@@ -196,6 +196,10 @@ public final class HttpEndpoint implements AutoCloseable {
     return switch (listener) {
       case Listener.Unix(Path path, var group) -> {
         Files.deleteIfExists(path);
+        // Tasks mount the directory of a socket, and /run is empty after each boot.
+        if (Files.notExists(path.toAbsolutePath().getParent())) {
+          Files.createDirectories(path.toAbsolutePath().getParent());
+        }
         UnixDomainServerConnector connector = new UnixDomainServerConnector(server, 1, 1, http());
         connector.setUnixDomainPath(path);
         connector.setAcceptQueueSize(QUEUE);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class HttpEndpointTest {
@@ -155,6 +156,14 @@ class HttpEndpointTest {
     }
   }
 
+  @Test
+  void theDirectoryOfASocketIsMade(@TempDir Path root) throws IOException {
+    Path socket = root.resolve("run/view/s");
+    try (var _ = HttpEndpoint.start(List.of(new HttpEndpoint.Listener.Unix(socket, Optional.empty())), new Routes(), Map.of())) {
+      assertThat(new UnixRequest(socket).ask("GET /")).startsWith("HTTP/1.1 404");
+    }
+  }
+
   private void cannotListen(HttpEndpoint.Listener listener, String why) {
     assertThatThrownBy(() -> HttpEndpoint.start(List.of(listener), new Routes(), Map.of())).isInstanceOf(IOException.class)
         .hasMessage("the Engine API cannot listen: " + why);
@@ -165,7 +174,9 @@ class HttpEndpointTest {
     Path other = directory.resolve("other");
     cannotListen(new HttpEndpoint.Listener.Unix(other, Optional.of("nosuchgroup")), "there is no group nosuchgroup");
     Files.deleteIfExists(other);
-    cannotListen(new HttpEndpoint.Listener.Unix(directory.resolve("missing/s"), Optional.empty()), "No such file or directory");
+    Path belowFile = Files.createFile(directory.resolve("file")).resolve("s");
+    cannotListen(new HttpEndpoint.Listener.Unix(belowFile, Optional.empty()), belowFile + ": Not a directory");
+    Files.delete(belowFile.getParent());
     cannotListen(new HttpEndpoint.Listener.Unix(directory, Optional.empty()), directory + " is a directory");
     cannotListen(new HttpEndpoint.Listener.Unix(Path.of("/" + "x".repeat(200)), Optional.empty()), "Unix domain path too long");
     cannotListen(new HttpEndpoint.Listener.Tcp("no such host", 0, Optional.empty()), "the name of its host is not known");
