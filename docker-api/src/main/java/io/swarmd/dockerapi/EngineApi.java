@@ -20,6 +20,7 @@ import io.swarmd.dockerapi.image.ImageDigests;
 import io.swarmd.dockerapi.local.LocalEngine;
 import io.swarmd.dockerapi.local.Passage;
 import io.swarmd.dockerapi.local.TaskProxy;
+import io.swarmd.dockerapi.local.ViewedContainers;
 import io.swarmd.dockerapi.local.WithoutEngine;
 import io.swarmd.dockerapi.log.LogRoutes;
 import io.swarmd.dockerapi.login.CallGateway;
@@ -75,7 +76,8 @@ public final class EngineApi implements AutoCloseable {
       AccessCheck check = new AccessCheck(policy, audit, logins, new CallGateway(own)::handle,
           List.of(new TaskProxy(engine, managers)::handle, new Passage(engine, node)::handle),
           new TaskProxy(LocalEngine.hidden(), managers)::handle,
-          new FrontHandler(forOthers(program, node, managers, events, engine, policy), headers, Limits.USUAL));
+          new FrontHandler(forOthers(program, node, managers, events, engine, policy), headers, Limits.USUAL),
+          new FrontHandler(forViewerSocket(program, node, managers, events, engine.viewed(), policy), headers, Limits.USUAL));
       List<Listener> withTokens = listeners.stream()
           .map(listener -> listener instanceof Listener.Tls tls ? new Listener.TlsOrToken(tls, policy::isTlsOpen) : listener)
           .toList();
@@ -107,6 +109,16 @@ public final class EngineApi implements AutoCloseable {
     ImageDigests.ofRegistries(routes, engine);
     new EventRoutes(events, hidden, policy::rightsOfLimited).routes(routes);
     return withObjects(routes, managers, hidden, new BuiltImages());
+  }
+
+  /** The owner of this machine has opened that socket, so it shows the machine's containers too. */
+  private static Routes forViewerSocket(Program program, NodeLife node, Managers managers, EventLog events, LocalEngine viewed,
+      KnownPolicy policy) {
+    Routes routes = new Routes();
+    new SystemRoutes(program, node, viewed).routes(routes);
+    new EventRoutes(events, viewed, policy::rightsOfLimited).routes(routes);
+    new ViewedContainers(viewed).routes(routes);
+    return withObjects(routes, managers, viewed, new BuiltImages());
   }
 
   private static Routes withObjects(Routes routes, Managers managers, LocalEngine engine, BuiltImages built) {

@@ -3,6 +3,7 @@ package io.swarmd.swarmd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.swarmd.api.v1.AccessGrpc;
@@ -75,6 +76,7 @@ class DockerWithPolicyTest {
             .addMembers("group:nogroup"))
         .addTeams(Team.newBuilder().setName("pay").addStacks("pay").addMembers("bob")).build();
     apply(node, policy);
+    await().until(() -> ask("shop.sock", "GET /services", "").startsWith("HTTP/1.1 200"));
   }
 
   @AfterAll
@@ -157,28 +159,40 @@ class DockerWithPolicyTest {
         service), id -> !id.isEmpty());
   }
 
+  /** Debian's own is in /usr/bin, and a newer one comes first in the PATH. */
+  @Test
+  @Tag("teams-3")
+  void memberRunsHerStackWithAnOlderDocker() throws IOException {
+    if (Files.notExists(Path.of("/usr/bin/docker"))
+        || run(List.of("/usr/bin/docker"), "--version").equals(run(List.of("docker"), "--version"))) {
+      abort("needs a second version of docker");
+    }
+    runsHerStack("/usr/bin/docker");
+  }
+
+  private static void runsHerStack(String program) throws IOException {
+    List<String> alice = client(program, "alice");
+    run(alice, "stack deploy -c " + stack("shop:1") + " shop").orFail();
+    run(alice, "service scale -d shop_web=2").orFail();
+    // Managers write the state of an update, and docker does not repeat a command that came between.
+    for (String change : List.of("service update -d --image shop:2 shop_web", "service rollback -d shop_web")) {
+      await().pollDelay(Duration.ZERO).until(() -> run(alice, change), done -> !done.err().contains("out of sequence")).orFail();
+    }
+    assertThat(run(alice, "inspect shop_web").orFail()).contains("PASSWORD=hidden", "\"Replicas\": 2");
+    assertThat(run(alice, "service ls --format {{.Name}},{{.Image}}").orFail()).isEqualTo("shop_web,shop:1");
+    run(alice, "stack rm shop").orFail();
+  }
+
   @Test
   @Tag("teams-3")
   @Tag("teams-4")
   @Tag("teams-20")
   @Tag("teams-21")
   void memberRunsHerStackAndSeesNothingElse() throws IOException {
-    // Where both are installed, the system's own is the older one.
-    for (String program : Files.exists(Path.of("/usr/bin/docker")) ? List.of("/usr/bin/docker", "docker") : List.of("docker")) {
-      List<String> alice = client(program, "alice");
-      run(alice, "stack deploy -c " + stack("shop:1") + " shop").orFail();
-      run(alice, "service scale -d shop_web=2").orFail();
-      // Managers write the state of an update, and docker does not repeat a command that came between.
-      for (String change : List.of("service update -d --image shop:2 shop_web", "service rollback -d shop_web")) {
-        await().pollDelay(Duration.ZERO).until(() -> run(alice, change), done -> !done.err().contains("out of sequence"))
-            .orFail();
-      }
-      assertThat(run(alice, "inspect shop_web").orFail()).contains("PASSWORD=hidden", "\"Replicas\": 2");
-      assertThat(run(alice, "service ls --format {{.Name}},{{.Image}}").orFail()).isEqualTo("shop_web,shop:1");
-      run(alice, "stack rm shop").orFail();
-    }
+    runsHerStack("docker");
     assertThat(node.output("service", "ls", "--format", "{{.Name}}")).isEqualTo("pay_web");
     assertThat(as("alice", "network ls").orFail()).doesNotContain("pay");
+    assertThat(as("vera", "ps").refusal()).as("only the socket for viewers shows a node's containers").contains("for admins");
     assertThat(as("alice", "events --since 600s --until 0s").orFail()).contains("service create", "shop_pw")
         .doesNotContain("pay", "alpha");
     assertThat(as("vera", "events --since 600s --until 0s").orFail()).contains("shop_web", "pay_web");
@@ -272,7 +286,8 @@ class DockerWithPolicyTest {
     await().untilAsserted(() -> assertThat(withToken(TOKEN, "ps", tls).refusal()).contains("token ci may not call"));
     assertThat(withToken(TOKEN, "service ls -q", tls).orFail()).isEmpty();
     assertThat(withToken("another", "service ls", tls).refusal()).isEqualTo(REFUSED + "the access policy has no such token");
-    assertThat(withToken(TOKEN, "service ls").exitCode()).isNotZero();
+    // The port does not even answer HTTP without TLS, as it does for a refused token.
+    assertThat(withToken(TOKEN, "service ls").refusal()).containsPattern("malformed HTTP response|EOF|reset by peer");
     assertThat(run(List.of("docker", "--config", "/nonexistent", "-H", port, "--tlsverify", "--tlscacert", file("ca.pem")),
         "service ls").refusal()).contains("needs a client certificate, or a token");
   }
@@ -295,11 +310,11 @@ class DockerWithPolicyTest {
     }
   }
 
-  /** Makes the calls of Traefik's provider for swarms, and of Portainer's agent. */
+  /** Makes the calls of Traefik's provider for swarms, and of Portainer's agent. This node has no Engine. */
   private static void viewerOnlyReads() throws IOException {
     assertThat(ask("view.sock", "GET /v1.24/services", "")).contains("pay_web", "traefik.enable").doesNotContain("hidden");
     for (String path : List.of("/_ping", "/version", "/info", "/networks?filters=%7B%22scope%22:%5B%22swarm%22%5D%7D", "/tasks",
-        "/nodes", "/nodes/alpha", "/events?since=1&until=2")) {
+        "/nodes", "/nodes/alpha", "/containers/json", "/images/json", "/volumes", "/events?since=1&until=2")) {
       assertThat(ask("view.sock", "GET /v1.24" + path, "")).as(path).startsWith("HTTP/1.1 200")
           .doesNotContain("hidden", "SWMTKN");
     }

@@ -9,6 +9,7 @@ import io.swarmd.dockerapi.http.FrontHandler;
 import io.swarmd.dockerapi.http.RequestUser;
 import io.swarmd.dockerapi.http.Target;
 import io.swarmd.dockerapi.login.Logins;
+import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
 import io.swarmd.proto.AuditReporter;
 import java.io.IOException;
@@ -55,6 +56,7 @@ public final class AccessCheck extends Handler.Abstract {
   private final List<Step> forAdmins;
   private final Step ownTasks;
   private final FrontHandler forOthers;
+  private final FrontHandler forViewerSocket;
   /** The callers of requests that still run, and of upgraded connections. */
   private final Map<EndPoint, Caller> running = Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -65,9 +67,10 @@ public final class AccessCheck extends Handler.Abstract {
    * @param forAdmins run before the server's routes
    * @param ownTasks answers members about the containers of tasks; it throws the refusals that no manager has seen
    * @param forOthers has the routes for all who are no admins
+   * @param forViewerSocket takes their place at the socket for viewers
    */
   public AccessCheck(KnownPolicy policies, AuditReporter audit, Logins logins, Step gateway, List<Step> forAdmins, Step ownTasks,
-      FrontHandler forOthers) {
+      FrontHandler forOthers, FrontHandler forViewerSocket) {
     this.gateway = gateway;
     this.audit = audit;
     this.policies = policies;
@@ -75,6 +78,7 @@ public final class AccessCheck extends Handler.Abstract {
     this.forAdmins = forAdmins;
     this.ownTasks = ownTasks;
     this.forOthers = forOthers;
+    this.forViewerSocket = forViewerSocket;
     policies.onChange(this::closeWhatLostRights);
   }
 
@@ -84,6 +88,7 @@ public final class AccessCheck extends Handler.Abstract {
     if (PINGS.contains(request.getMethod() + " " + path)) {
       return false;
     }
+    Optional<Policy> before = policies.last();
     Caller caller;
     try {
       caller = callers.of(request);
@@ -98,9 +103,12 @@ public final class AccessCheck extends Handler.Abstract {
     // A join may bring a policy, and its client should still get the answer.
     if (!caller.user().getOwnsMachine() && !path.equals("/swarm/join")) {
       remember(caller, request, response);
+      if (!policies.last().equals(before)) { // the change has not found this request yet
+        closeWhatLostRights();
+      }
     }
     return RequestUser.during(request, () -> gateway.handle(request, response, callback) || (caller.rights().admin()
-        ? ofAdmin(request, response, callback) : ofOther(caller.rights(), path, request, response, callback)));
+        ? ofAdmin(request, response, callback) : ofOther(caller, path, request, response, callback)));
   }
 
   private void audit(Request request, String path, Failure refusal) {
@@ -121,7 +129,8 @@ public final class AccessCheck extends Handler.Abstract {
           : who + " has no role in the access policy of this cluster");
     }
     Role needed = AllowedCalls.roleFor(method, path);
-    if (!needed.isIn(rights)) {
+    if (!needed.isIn(rights)
+        && !(caller.user().getWay() == User.Way.VIEWER_LISTENER && AllowedCalls.isForViewerSocket(method, path))) {
       throw new Failure(403, who + " may not call " + method + " " + path + ": that is for " + needed.people());
     }
   }
@@ -145,14 +154,17 @@ public final class AccessCheck extends Handler.Abstract {
     return false;
   }
 
-  private boolean ofOther(Rights rights, String path, Request request, Response response, Callback callback) throws IOException {
+  private boolean ofOther(Caller caller, String path, Request request, Response response, Callback callback) throws IOException {
+    if (caller.user().getWay() == User.Way.VIEWER_LISTENER) {
+      return forViewerSocket.handle(request, response, callback);
+    }
     Matcher task = OF_TASK.matcher(path);
     if (!task.matches()) {
       return forOthers.handle(request, response, callback);
     }
     String kind = task.group(1).equals("exec") ? "exec instance" : "container";
     try {
-      return (Role.MEMBER.isIn(rights) && ownTasks.handle(request, response, callback))
+      return (Role.MEMBER.isIn(caller.rights()) && ownTasks.handle(request, response, callback))
           || forOthers.refuse(request, Failure.notFound("No such " + kind + ": " + task.group(2)), response, callback);
     } catch (Failure refused) {
       audit(request, path, refused);

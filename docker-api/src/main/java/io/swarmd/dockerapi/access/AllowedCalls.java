@@ -63,7 +63,14 @@ final class AllowedCalls {
       new Rule(Role.OPERATOR, "POST", "/nodes/ID/update"),
       new Rule(Role.OPERATOR, "DELETE", "/nodes/ID"));
 
+  private static final Pattern OF_VIEWER_SOCKET = Pattern.compile("/(containers|images)/json|/containers/[^/]+/stats");
+
   private AllowedCalls() {}
+
+  /** Whether the socket for viewers answers this call beside those of every role. */
+  static boolean isForViewerSocket(String method, String path) {
+    return method.equals("GET") && OF_VIEWER_SOCKET.matcher(path).matches();
+  }
 
   /** @param path without the version, and not decoded */
   static Role roleFor(String method, String path) {

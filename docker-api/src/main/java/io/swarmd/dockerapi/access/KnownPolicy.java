@@ -84,9 +84,9 @@ public final class KnownPolicy implements AutoCloseable {
 
   /** Returns the leader's policy, so that a change counts for the very next request; without a leader the last known one. */
   Optional<Policy> current() {
-    Optional<Policy> known = last;
-    if (known.isEmpty() && following) {
-      return known;
+    // In this order: the watch sets the policy first, so an empty one that is read afterwards is not older than the watch.
+    if (following && last.isEmpty()) {
+      return Optional.empty();
     }
     try {
       return ask();

@@ -52,19 +52,22 @@ public final class LocalEngine {
   private static final JsonMapper MAPPER = new JsonMapper();
 
   private final Supplier<Optional<SocketAddress>> address;
-  private final boolean isHidden;
+  private final Sight sight;
   /** The headers of its last ping. */
   private volatile Map<String, String> abilities = Map.of();
   private volatile Optional<ApiVersion> version = Optional.empty();
   private volatile OldestVersion oldest = new OldestVersion(Optional.empty(), System.nanoTime() - OLDEST_NANOS);
 
+  /** How much of the Engine the clients get. */
+  private enum Sight { WHOLE, VIEWED, HIDDEN }
+
   private LocalEngine(Supplier<Optional<SocketAddress>> address) {
-    this(address, false);
+    this(address, Sight.WHOLE);
   }
 
-  private LocalEngine(Supplier<Optional<SocketAddress>> address, boolean isHidden) {
+  private LocalEngine(Supplier<Optional<SocketAddress>> address, Sight sight) {
     this.address = address;
-    this.isHidden = isHidden;
+    this.sight = sight;
   }
 
   /** @param address {@code unix:///PATH} or {@code tcp://HOST:PORT} */
@@ -88,11 +91,16 @@ public final class LocalEngine {
 
   /** The Engine as users see it who are no admins: it has nothing, and refuses to create anything. */
   public static LocalEngine hidden() {
-    return new LocalEngine(Optional::empty, true);
+    return new LocalEngine(Optional::empty, Sight.HIDDEN);
+  }
+
+  /** This Engine as the socket for viewers shows it: it only reads, and its answers have the {@link ViewedFields} alone. */
+  public LocalEngine viewed() {
+    return new LocalEngine(address, Sight.VIEWED);
   }
 
   public boolean isHidden() {
-    return isHidden;
+    return sight == Sight.HIDDEN;
   }
 
   /** Explains why containers are unavailable while the Engine does not answer, and what to do. */
@@ -242,7 +250,7 @@ public final class LocalEngine {
   }
 
   private Optional<Reply> ask(String method, String target, Optional<JsonNode> body, HttpFields headers, int seconds) {
-    if (isHidden && method.equals("POST")) {
+    if (isHidden() ? method.equals("POST") : sight == Sight.VIEWED && !method.equals("GET")) {
       throw new Failure(403, "networks and volumes of a single node are for admins: teams create networks with --driver overlay, "
           + "and volumes with --type or by a service's mount");
     }
@@ -251,7 +259,8 @@ public final class LocalEngine {
     return version.flatMap(answering -> connect())
         .flatMap(exchange -> whole(exchange, method, call.address(), call.body(), headers, seconds))
         .map(answer -> answer.body().isMissingNode() ? new Reply.Empty(answer.status())
-            : new Reply.Json(answer.status(), answer.body()));
+            : new Reply.Json(answer.status(), sight == Sight.VIEWED && answer.status() < 400
+                ? ViewedFields.of(call.path(), answer.body()) : answer.body()));
   }
 
   private record FullResponse(int status, HttpFields headers, JsonNode body) {}
@@ -296,8 +305,12 @@ public final class LocalEngine {
   public Following follow(String target, Following.Listener listener) {
     EngineCall call = translate(EngineCall.of("GET", target));
     ShownEvents events = new ShownEvents(new CopiedNetworks(this));
-    return connect().map(exchange -> Following.start(exchange, call.address(), line -> listener.hear(events.shown(line))))
-        .orElseGet(Following::nothing);
+    return connect().map(exchange -> Following.start(exchange, call.address(), line -> {
+      Optional<String> seen = sight == Sight.VIEWED ? ViewedFields.line(line) : Optional.of(line);
+      if (seen.isPresent()) {
+        listener.hear(events.shown(seen.get()));
+      }
+    })).orElseGet(Following::nothing);
   }
 
   /** Translates the Engine's events for one client: events of a copied network show the cluster's network. */

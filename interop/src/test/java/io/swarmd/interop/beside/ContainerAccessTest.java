@@ -49,6 +49,15 @@ class ContainerAccessTest {
       api.request("GET", "/services")
       print(*(service["Spec"]["Name"] for service in json.load(api.getresponse())))
       """;
+  /** Prints the first line of the endless stats of a container. */
+  private static final String READ_STATS = """
+      import http.client, socket, sys
+      api = http.client.HTTPConnection("swarm")
+      api.sock = socket.socket(socket.AF_UNIX)
+      api.sock.connect(sys.argv[1])
+      api.request("GET", f"/containers/{sys.argv[2]}/stats")
+      print(api.getresponse().readline())
+      """;
 
   private static MachineSwarm machines;
   /** A manager that is not the leader and does not run the task. */
@@ -61,9 +70,9 @@ class ContainerAccessTest {
     Machine.needPrograms();
     Engines engines = new Engines(machine -> Engine.program());
     machines = MachineSwarm.start(MACHINES, MACHINES, (machine, directory) -> {
-      machine.run("mkdir", "-p", teamSocket(directory).getParent().toString()).orFail();
       return Stream.concat(engines.prepare(machine, directory).stream(),
-          Stream.of("--listen-engine-api", "unix://" + teamSocket(directory) + ",team=shop")).toList();
+          Stream.of("--listen-engine-api", "unix://" + teamSocket(directory) + ",team=shop",
+              "--listen-engine-api", "unix://" + directory.resolve("view.sock") + ",role=viewer")).toList();
     });
     Swarmd leader = machines.leader();
     List<Swarmd> others = machines.nodes().stream().filter(node -> node != leader).toList();
@@ -222,6 +231,33 @@ class ContainerAccessTest {
     } finally {
       access("off", "--force");
     }
+  }
+
+  @Test
+  @Order(2)
+  @Tag("teams-35")
+  void theSocketForViewersShowsTheContainersOfItsNodeWithoutContents() {
+    runner.docker("exec", container, "bash", "-c", "echo blue").orFail();
+    assertThat(viewer("ps --no-trunc").orFail()).contains(container, "Up ").doesNotContain("sleep");
+    assertThat(viewer("inspect " + container).orFail()).contains("\"com.docker.swarm.service.name\": \"talking\"")
+        .doesNotContain("blue", "sleep");
+    assertThat(viewer("stats --no-stream --format {{.Name}}").orFail()).contains(container);
+    assertThat(runner.machine().run("python3", "-c", READ_STATS, viewerSocket(), container).orFail()).contains("cpu_stats");
+    assertThat(viewer("images --format {{.Repository}}:{{.Tag}}").orFail()).contains(PythonImage.NAME);
+    assertThat(viewer("network ls").orFail()).contains("host");
+    assertThat(viewer("events --since 600s --until 0s").orFail()).contains("container exec_start").doesNotContain("blue");
+    assertThat(viewer("stats --no-stream none").text()).contains("No such container");
+    for (String command : List.of("logs %s", "top %s", "export %s", "exec %s id", "kill %s", "volume create %s")) {
+      assertThat(viewer(command.formatted(container)).text()).as(command).contains("a client of the socket for viewers may not");
+    }
+  }
+
+  private static Output viewer(String command) {
+    return runner.machine().run(("docker -H unix://" + viewerSocket() + " " + command).split(" "));
+  }
+
+  private static String viewerSocket() {
+    return runner.socket().resolveSibling("view.sock").toString();
   }
 
   private static Output member(String... words) {

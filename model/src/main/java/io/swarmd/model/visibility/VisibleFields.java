@@ -159,6 +159,11 @@ public final class VisibleFields {
 
   private VisibleFields() {}
 
+  /** Whether viewers get no value of this label. */
+  public static boolean isCommandLabel(String key) {
+    return COMMAND_LABEL.matcher(key).matches();
+  }
+
   /** Whether anybody may see this text or bytes field. */
   public static boolean isPublic(FieldDescriptor field) {
     return contains(PUBLIC, field);
@@ -253,7 +258,7 @@ public final class VisibleFields {
 
     private static Message withoutCommand(Message label) {
       List<FieldDescriptor> keyAndValue = label.getDescriptorForType().getFields();
-      return COMMAND_LABEL.matcher((String) label.getField(keyAndValue.getFirst())).matches()
+      return isCommandLabel((String) label.getField(keyAndValue.getFirst()))
           ? label.toBuilder().setField(keyAndValue.getLast(), "(hidden)").build() : label;
     }
 
