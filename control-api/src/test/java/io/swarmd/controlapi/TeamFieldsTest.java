@@ -195,6 +195,19 @@ class TeamFieldsTest {
     assertThat(control.store.get(Table.SERVICE, as("alice").create(spec).getId()).getSpec()).isEqualTo(spec.build());
   }
 
+  @Tag("teams-27")
+  @Test
+  void aTaskLargerThanTheQuotaIsRefused() {
+    control.store.commit(new Policy(parse(AccessPolicy.newBuilder(),
+        "teams { name: 'shop' stacks: 'shop' members: 'alice' quota { nano_cpus: 8000000000 } }").build())
+        .toResource(Optional.of(control.store.get(Table.RESOURCE, Policy.ID))));
+    String limit = "task { resources { limits { nano_cpus: %d000000000 } } }";
+    refused("have a task with a limit of 9 CPUs", () -> as("alice").create(web(limit.formatted(9))));
+    String id = as("alice").create(web(limit.formatted(8))).getId();
+    refused("have a task with a limit of 9 CPUs",
+        () -> update("alice", id, UpdateServiceRequest.newBuilder().setSpec(web(limit.formatted(9)))));
+  }
+
   @Tag("teams-14")
   @Test
   void networksSecretsAndClusterVolumesAreCheckedToo() {

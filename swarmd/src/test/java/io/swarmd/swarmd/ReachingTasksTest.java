@@ -6,11 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusException;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
 import io.swarmd.api.ControlGrpc;
 import io.swarmd.api.CreateSecretRequest;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.ListNodesRequest;
+import io.swarmd.api.ListSecretsRequest;
 import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
@@ -46,7 +48,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -65,6 +66,7 @@ class ReachingTasksTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String MARK = "ready?";
+  private static final User ALICE = User.newBuilder().setName("alice").setWay(User.Way.CERTIFICATE).build();
 
   @TempDir
   private static Path base;
@@ -296,18 +298,26 @@ class ReachingTasksTest {
   }
 
   /** A member of a team calls both followers, of which one may have become the leader. */
+  private static ControlGrpc.ControlBlockingStub asAlice(String manager) {
+    return swarm.control(manager).withInterceptors(CallingUser.sending(() -> ALICE));
+  }
+
+  private static String writeOfOtherTeam(String manager) {
+    SecretSpec.Builder secret = SecretSpec.newBuilder().setData(ByteString.copyFromUtf8("x"));
+    secret.getAnnotationsBuilder().setName("pay_pw");
+    try {
+      return "created " + asAlice(manager).createSecret(CreateSecretRequest.newBuilder().setSpec(secret).build());
+    } catch (StatusRuntimeException refused) {
+      return refused.getMessage();
+    }
+  }
+
   private static void aMemberHasItsRightsOnly() {
-    User alice = User.newBuilder().setName("alice").setWay(User.Way.CERTIFICATE).build();
     for (String manager : List.of("m2", "m3")) {
-      Supplier<ControlGrpc.ControlBlockingStub> control =
-          () -> swarm.control(manager).withInterceptors(CallingUser.sending(() -> alice));
       assertThat(await().atMost(PATIENCE).ignoreExceptions().until(
-          () -> control.get().listTasks(ListTasksRequest.getDefaultInstance()), Objects::nonNull).getTasksList()).isEmpty();
-      SecretSpec.Builder secret = SecretSpec.newBuilder().setData(ByteString.copyFromUtf8("x"));
-      secret.getAnnotationsBuilder().setName("pay_pw");
-      assertThatThrownBy(() -> control.get().createSecret(CreateSecretRequest.newBuilder().setSpec(secret).build()))
-          .hasMessageStartingWith("PERMISSION_DENIED: user alice may not create secret pay_pw");
-      assertThatThrownBy(() -> at(manager).withInterceptors(CallingUser.sending(() -> alice))
+          () -> asAlice(manager).listTasks(ListTasksRequest.getDefaultInstance()), Objects::nonNull).getTasksList()).isEmpty();
+      assertThat(writeOfOtherTeam(manager)).startsWith("PERMISSION_DENIED: user alice may not create secret pay_pw");
+      assertThatThrownBy(() -> at(manager).withInterceptors(CallingUser.sending(() -> ALICE))
           .findTask(FindTaskRequest.newBuilder().setReference(taskOn("m3")).build())).hasMessageStartingWith("NOT_FOUND");
     }
   }
@@ -325,6 +335,10 @@ class ReachingTasksTest {
     talk.say("before\n");
     talk.hearUntil("before");
     swarm.stop("m1");
+    // The first of these writes meet the election.
+    await().pollDelay(Duration.ZERO).atMost(PATIENCE).until(() -> writeOfOtherTeam("m2"),
+        outcome -> outcome.startsWith("PERMISSION_DENIED"));
+    assertThat(swarm.control("m2").listSecrets(ListSecretsRequest.getDefaultInstance()).getSecretsList()).isEmpty();
     aMemberHasItsRightsOnly();
     await().atMost(PATIENCE).ignoreExceptions().until(() -> nodes().stream().anyMatch(node ->
         node.getManagerStatus().getLeader() && !node.getDescription().getHostname().equals("m1")));
