@@ -42,6 +42,8 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
     private static final int WARM_UP = 5000;
     private static final int WARM_UP_CALLERS = 16;
     private static final int WIDE_ROUND = 3000;
+    /** Rounds of one caller wait for the disk, and differ by a fifth. */
+    private static final int WARM_TIMES = 10;
     private static final int TIMES = 3;
 
     private Calls() {}
@@ -79,9 +81,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
       for (int round = rounds; round < WARM_UP_ROUNDS; round++) {
         warmUp(trial, turns);
       }
-      for (int time = 0; time < TIMES; time++) {
-        turns.measure(row, swarm -> swarm.create(trial.size(ROUND), 1));
-      }
+      turns.repeat(row, trial.size(WARM_TIMES), swarm -> swarm.create(trial.size(ROUND), 1));
     }
 
     private static void warmUp(Trial trial, Turns turns) {
@@ -108,6 +108,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
     private static final int WARM_UP_ROUNDS = 8;
     /** One garbage collection changes a step of a tenth of a second by a third, so a median needs many of them. */
     private static final int SHORT_TIMES = 20;
+    private static final int LONG_TIMES = 6;
 
     private Tasks() {}
 
@@ -129,9 +130,9 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
         for (int round = 0; round < WARM_UP_ROUNDS; round++) {
           turns.warmUp(swarm -> swarm.upAndDown(trial.size(5000)));
         }
-        turns.repeat(Row.TASKS_10000, TIMES, swarm -> swarm.upAndDown(trial.size(10_000)).getFirst());
+        turns.repeat(Row.TASKS_10000, trial.size(LONG_TIMES), swarm -> swarm.upAndDown(trial.size(10_000)).getFirst());
         turns.repeat(Row.TASKS_1000_WARM, trial.size(SHORT_TIMES), swarm -> swarm.upAndDown(trial.size(1000)).getFirst());
-        turns.repeat(Row.UPDATE, TIMES, swarm -> swarm.update(trial.size(1000), trial.size(100)));
+        turns.repeat(Row.UPDATE, trial.size(LONG_TIMES), swarm -> swarm.update(trial.size(1000), trial.size(100)));
       }
     }
 

@@ -10,6 +10,7 @@ import io.swarmd.bench.measure.Meter;
 import io.swarmd.bench.worker.Fleet;
 import java.time.Duration;
 import java.util.IntSummaryStatistics;
+import java.util.function.BooleanSupplier;
 
 /**
  * Scales a service up, optionally updates it, and scales it down (rows 1 to 7). The managers are queried only after the workers
@@ -63,8 +64,17 @@ public final class Scaling {
   }
 
   private void awaitRunning() {
-    Polling.until(replicas + " tasks RUNNING", LOOK, LIMIT,
-        () -> fleet.runningReported() >= replicas && cluster.running(serviceId) >= replicas);
+    await(replicas + " tasks RUNNING", () -> fleet.runningReported() >= replicas && cluster.running(serviceId) >= replicas);
+  }
+
+  /** No call would notice a manager that has crashed, as the workers are waited for first. */
+  private void await(String what, BooleanSupplier holds) {
+    Polling.until(what, LOOK, LIMIT, () -> {
+      if (cluster.managerPids().stream().anyMatch(pid -> ProcessHandle.of(pid).isEmpty())) {
+        throw new BenchFailure("a manager has ended before " + what);
+      }
+      return holds.getAsBoolean();
+    });
   }
 
   private Measurement perTask(Measurement measurement, double seconds) {
@@ -97,7 +107,7 @@ public final class Scaling {
   private void down(boolean updated) {
     Meter meter = bench.meter();
     cluster.updateService(serviceId, Services::emptied);
-    Polling.until("the end of " + replicas + " tasks", LOOK, LIMIT,
+    await("the end of " + replicas + " tasks",
         () -> updated ? fleet.spread().getSum() == 0 && cluster.unfinishedTasks(serviceId) == 0
             : fleet.knownTasks() == 0 && cluster.tasks(serviceId) == 0);
     double seconds = meter.seconds();
