@@ -102,13 +102,18 @@ public final class NodeDrivers implements NodeStorage {
     private final VolumeMounts mounts;
     private volatile Optional<DriverAbilities> abilities = Optional.empty();
     private boolean asked;
+    /** A driver that starts again quickly may answer before any question has failed. */
+    private boolean ended;
     private boolean closed;
     private int failures;
     private Timer again = () -> { };
 
     LocalDriver(DriverPlace place) {
       this.place = place;
-      this.client = Driver.at(place.socket(), () -> loop.execute(this::look));
+      this.client = Driver.at(place.socket(), () -> loop.execute(() -> {
+        ended = true;
+        look();
+      }));
       this.mounts = new VolumeMounts(place, client, files);
     }
 
@@ -132,11 +137,12 @@ public final class NodeDrivers implements NodeStorage {
     }
 
     private void answered(DriverAbilities answer) {
-      if (failures > 0 || !abilities.equals(Optional.of(answer))) {
+      if (ended || failures > 0 || !abilities.equals(Optional.of(answer))) {
         log.info("storage driver {} is ready", place.name());
         abilities = Optional.of(answer);
         tellChange();
       }
+      ended = false;
       failures = 0;
     }
 
