@@ -41,7 +41,8 @@ class PageInBrowserTest {
   private static final String HARMFUL = "shop_<img src=x onerror=alert(1)>";
   private static final String LONG_ERROR = "starting container failed: "
       + "failed to create task: /usr/local/lib/modules/a-name-without-any-end/".repeat(8);
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  /** Longer than the page needs to notice a silent stream. */
+  private static final Duration PATIENCE = Duration.ofSeconds(40);
   private static final int SLASH = 191;
   private static final int TAB = 9;
   private static final int ENTER = 13;

@@ -3,6 +3,8 @@
 import {take} from './swarm.js';
 
 const AGAIN_MILLIS = 1000;
+/** A server that hangs must not leave the page looking live. */
+const ANSWER_MILLIS = 5000;
 const SILENCE_MILLIS = 25_000;
 const HIDDEN_MILLIS = 60_000;
 
@@ -76,7 +78,7 @@ function forget() {
 /** Finds out why a stream was refused, as browsers do not say it. */
 async function askWhy() {
   try {
-    const answer = await fetch(withKey('api/admitted'));
+    const answer = await fetch(withKey('api/admitted'), {signal: AbortSignal.timeout(ANSWER_MILLIS)});
     if (answer.status === 401 || answer.status === 403) {
       shutOut(answer.status, await answer.json());
       return;
