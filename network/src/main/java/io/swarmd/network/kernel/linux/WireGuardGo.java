@@ -9,6 +9,7 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +67,7 @@ record WireGuardGo(Path program) implements WireGuard {
     String firstName = firstName(there, link);
     ProcessHandle.allProcesses().filter(process -> serves(process, firstName)).forEach(process -> {
       process.destroyForcibly();
-      awaitEnd(process, firstName);
+      awaitEnd(process);
     });
     WireGuardGoTunnel.removeSocket(firstName);
     there.deleteLink(link);
@@ -129,13 +130,23 @@ record WireGuardGo(Path program) implements WireGuard {
   }
 
   /** Waits until a process has released its interface and port. */
-  private static void awaitEnd(ProcessHandle process, String firstName) {
+  private static void awaitEnd(ProcessHandle process) {
     long start = System.nanoTime();
-    while (serves(process, firstName)) {
+    while (!hasEnded(process)) {
       if (System.nanoTime() - start > END_NANOS) {
         throw new KernelRefusal(NAME + " with process id " + process.pid() + " does not end", 0);
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+    }
+  }
+
+  /** A process loses its arguments first, and its files with its last thread. It stays a zombie if nobody waits for it. */
+  private static boolean hasEnded(ProcessHandle process) {
+    try {
+      String status = Files.readString(Path.of("/proc/" + process.pid() + "/status"), StandardCharsets.ISO_8859_1);
+      return !process.isAlive() || (status.contains("\nState:\tZ") && status.contains("\nThreads:\t1\n"));
+    } catch (IOException gone) {
+      return true;
     }
   }
 }

@@ -220,6 +220,7 @@ class WireGuardGoTest {
   void whatAnInterruptedOpenLeftIsReplaced() {
     String firstName = WireGuardGo.firstName((LinuxNamespace) one.tunnels(), LINK);
     wireGuard.start((LinuxNamespace) one.own(), firstName);
+    WireGuardGoTunnel.of(firstName, PORT).close(); // the program has the interface and the port now
     open(one).close();
     assertThat(one.tunnels().links()).extracting(Link::name).containsExactly(LINK);
     one.own().change(List.of(), List.of(up("wire")));
