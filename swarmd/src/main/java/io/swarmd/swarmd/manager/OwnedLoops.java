@@ -15,6 +15,7 @@ final class OwnedLoops implements Environment, AutoCloseable {
 
   private final Environment environment;
   private final Queue<EventLoop> made = new ConcurrentLinkedQueue<>();
+  private volatile boolean closed;
 
   OwnedLoops(Environment environment) {
     this.environment = environment;
@@ -39,11 +40,15 @@ final class OwnedLoops implements Environment, AutoCloseable {
   public EventLoop newLoop(String name) {
     EventLoop loop = environment.newLoop(name);
     made.add(loop);
+    if (closed) { // a shared loop makes one when it is busy, also while the manager stops
+      loop.close();
+    }
     return loop;
   }
 
   @Override
   public void close() {
+    closed = true;
     made.forEach(EventLoop::close);
   }
 }
