@@ -91,6 +91,14 @@ class ReachingTasksTest {
     swarm.control("m1").createService(CreateServiceRequest.newBuilder().setSpec(spec).build());
     await().atMost(PATIENCE).ignoreExceptions().until(() -> tasks().stream()
         .filter(task -> task.getStatus().getState() == TaskState.RUNNING).count() == 3);
+    // The leader has answered so far. Followers find tasks in their own state, which may lag.
+    for (String manager : List.of("m2", "m3")) {
+      await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
+        for (String node : List.of("m1", "m2", "m3")) {
+          at(manager).findTask(FindTaskRequest.newBuilder().setReference("web." + node).setByPlace(true).build());
+        }
+      });
+    }
   }
 
   /** Processes survive their nodes: each node leaves a script that ends them. Their last records appear slightly later. */
