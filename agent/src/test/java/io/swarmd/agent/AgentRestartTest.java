@@ -1,7 +1,9 @@
 package io.swarmd.agent;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.swarmd.agent.database.RocksTaskDatabase;
 import io.swarmd.agent.process.ProcessExecutor;
@@ -11,19 +13,19 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.RealEnvironment;
+import io.swarmd.testtools.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the agent with real threads, a real disk and real processes. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class AgentRestartTest {
 
   private final Environment environment = new RealEnvironment();
@@ -63,7 +65,7 @@ class AgentRestartTest {
     }
 
     TaskStatus await(TaskState state) {
-      return Awaitility.await().until(() -> status().filter(current -> current.getState() == state),
+      return Waits.await().until(() -> status().filter(current -> current.getState() == state),
           Optional::isPresent).orElseThrow();
     }
 
@@ -106,7 +108,7 @@ class AgentRestartTest {
     assertThat(second.agent.ready()).isNotDone();
 
     managers.complete(null);
-    assertThat(second.agent.ready()).succeedsWithin(Duration.ofSeconds(30));
+    assertThat(second.agent.ready()).succeedsWithin(PATIENCE);
     second.agent.stop(Duration.ZERO).join();
   }
 

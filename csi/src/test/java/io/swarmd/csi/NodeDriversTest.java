@@ -1,8 +1,8 @@
 package io.swarmd.csi;
 
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.swarmd.api.Driver;
 import io.swarmd.api.NodeCSIInfo;

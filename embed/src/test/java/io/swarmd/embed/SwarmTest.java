@@ -1,8 +1,8 @@
 package io.swarmd.embed;
 
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.github.dockerjava.api.model.SwarmNodeState;
 import io.swarmd.api.ControlGrpc;

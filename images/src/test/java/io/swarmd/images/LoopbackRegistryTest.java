@@ -1,5 +1,6 @@
 package io.swarmd.images;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an Engine gets from the registry while the parts come from other nodes. */
-@Timeout(30)
+@Timeout(TEST_SECONDS)
 class LoopbackRegistryTest {
 
   private static final int SIZE = 1_000_000;

@@ -11,7 +11,6 @@ import io.swarmd.api.PortConfig.PublishMode;
 import io.swarmd.api.ServiceSpec;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -60,7 +59,7 @@ class MixedNetworksTest {
     for (String from : mixed.names()) {
       for (String to : mixed.names()) {
         String address = MixedSwarm.address(mixed.task("web", to));
-        await(from + " reaches " + to).atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+        await(from + " reaches " + to).atMost(Swarm.PATIENCE).untilAsserted(() -> {
           assertThat(mixed.ask("web", from, address)).isEqualTo(to);
           for (String name : List.of("tasks.web", "web", "web-alias")) {
             assertThat(mixed.in("web", from, "getent ahostsv4 " + name).text()).contains(address);
@@ -89,7 +88,7 @@ class MixedNetworksTest {
     for (String engine : ENGINES) {
       String balancer = mixed.engine(engine).namespaces().resolve("lb_" + network.substring(0, 9)).toString();
       for (String to : OURS) {
-        await(engine + " reaches " + to).atMost(Duration.ofSeconds(30)).untilAsserted(() ->
+        await(engine + " reaches " + to).atMost(Swarm.PATIENCE).untilAsserted(() ->
             assertThat(mixed.machine(engine).run("nsenter", "--net=" + balancer, "bash", "-c",
                 MixedSwarm.call(MixedSwarm.address(mixed.task("web", to)), 80)).text().strip()).isEqualTo(to));
       }
@@ -106,7 +105,7 @@ class MixedNetworksTest {
     mixed.awaitEverywhere("shop");
     for (String entry : OURS) {
       Set<String> answered = new TreeSet<>();
-      await(entry + " leads to all").atMost(Duration.ofSeconds(30)).until(() -> {
+      await(entry + " leads to all").atMost(Swarm.PATIENCE).until(() -> {
         // The port opens a moment after the tasks start.
         Output answer = mixed.machine("s1").run("bash", "-c",
             MixedSwarm.call(mixed.lan().address(mixed.machine(entry)), 8080));

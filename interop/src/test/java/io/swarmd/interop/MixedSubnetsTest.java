@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.agent.engine.Machine;
 import io.swarmd.agent.program.BuiltProgram;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +56,7 @@ class MixedSubnetsTest {
 
     for (String service : List.of("web", "shop")) {
       for (String from : mixed.names()) {
-        await(service + " on " + from + " reaches all").atMost(Duration.ofSeconds(30)).untilAsserted(() ->
+        await(service + " on " + from + " reaches all").atMost(Swarm.PATIENCE).untilAsserted(() ->
             assertThat(mixed.replies(service, from, mixed.task(service, from).getId(), List.copyOf(places.keySet())).entrySet()
                 .stream().collect(Collectors.toMap(Map.Entry::getKey, reply -> reply.getValue().name()))).isEqualTo(places));
       }

@@ -1,7 +1,7 @@
 package io.swarmd.interop;
 
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.swarmd.agent.engine.Engine;
 import io.swarmd.agent.engine.Machine;

@@ -1,7 +1,7 @@
 package io.swarmd.network;
 
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.swarmd.api.NetworkAttachment;
 import io.swarmd.api.Task;

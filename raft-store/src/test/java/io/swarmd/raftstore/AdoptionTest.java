@@ -1,7 +1,8 @@
 package io.swarmd.raftstore;
 
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -60,7 +61,7 @@ class AdoptionTest {
   }
 
   private static Status.Code refusal(CompletableFuture<Void> answer) throws Exception {
-    return answer.handle((done, failure) -> Status.fromThrowable(failure).getCode()).get(10, TimeUnit.SECONDS);
+    return answer.handle((done, failure) -> Status.fromThrowable(failure).getCode()).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
   @Test
@@ -71,7 +72,7 @@ class AdoptionTest {
       assertThat(refusal(greet(waiting, "a1.node1", false))).isEqualTo(Status.Code.UNAVAILABLE);
       assertThat(refusal(greet(waiting, "a1.node2", true))).isEqualTo(Status.Code.FAILED_PRECONDITION);
       assertThat(waiting.raft.group().ownRaftId()).isZero();
-      greet(waiting, "a1.node1", true).get(10, TimeUnit.SECONDS);
+      greet(waiting, "a1.node1", true).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       assertThat(waiting.raft.group().ownRaftId()).isEqualTo(0xa1);
     }
   }
@@ -82,7 +83,7 @@ class AdoptionTest {
     try (TestCluster cluster = new TestCluster(root).start(1)) {
       TestNode joining = cluster.node(1, new RaftSettings.Start.Join()).start();
       cluster.nodes.add(joining);
-      greet(joining, "b1.node1", true).get(10, TimeUnit.SECONDS);
+      greet(joining, "b1.node1", true).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       joining.close();
       joining.start();
       assertThat(joining.raft.group().ownRaftId()).isEqualTo(0xb1);

@@ -1,5 +1,6 @@
 package io.swarmd.raftstore;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -96,7 +97,7 @@ class AloneTest {
       TestNode newcomer = cluster.node(7, new RaftSettings.Start.Join()).start();
       CompletableFuture<Void> adding = leader.raft.group()
           .add(new Member(0xa7, newcomer.nodeId, newcomer.address(), false, true));
-      await().atMost(TestCluster.PATIENCE).pollInterval(Duration.ofMillis(5))
+      await().atMost(PATIENCE).pollInterval(Duration.ofMillis(5))
           .until(() -> newcomer.raft.group().ownRaftId() != 0 || adding.isDone());
       assertThat(value).isNotDone();
       leader.close();

@@ -1,5 +1,6 @@
 package io.swarmd.raftstore;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
@@ -148,7 +149,7 @@ class DamageTest {
   @MethodSource
   void recovered(String what, Damage damage) throws Exception {
     startOn(damage);
-    await().atMost(TestCluster.PATIENCE).until(() -> node.store.leadsIn != 0);
+    await().atMost(PATIENCE).until(() -> node.store.leadsIn != 0);
     assertThat(node.store.values()).isEqualTo(written);
   }
 
@@ -161,7 +162,7 @@ class DamageTest {
         mark.truncating(mark.mark().index());
       }
     });
-    await().atMost(TestCluster.PATIENCE).until(() -> node.store.leadsIn != 0);
+    await().atMost(PATIENCE).until(() -> node.store.leadsIn != 0);
     Map<String, String> before = new TreeMap<>(written);
     before.remove("life" + LIVES + "-" + (PUTS - 1));
     assertThat(node.store.values()).isEqualTo(before);

@@ -1,5 +1,6 @@
 package io.swarmd.raftstore;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** All tests here would fail if they had to wait for an election timeout. */
 class EarlyElectionTest {
 
-  private static final Duration TOO_LATE = TestCluster.PATIENCE.multipliedBy(3);
+  private static final Duration TOO_LATE = PATIENCE.multipliedBy(3);
 
   @TempDir Path root;
 
@@ -73,7 +74,7 @@ class EarlyElectionTest {
       cluster.start(3);
       long term = cluster.leader().store.leadsIn;
       int before = broken.get();
-      await().atMost(TestCluster.PATIENCE).until(() -> broken.get() > before + 20);
+      await().atMost(PATIENCE).until(() -> broken.get() > before + 20);
       cluster.put("a", "1");
       assertThat(cluster.leader().store.leadsIn).isEqualTo(term);
     }
@@ -121,7 +122,7 @@ class EarlyElectionTest {
       TestNode leader = cluster.leader();
       cluster.nodes.remove(leader);
       leader.close();
-      await().atMost(TestCluster.PATIENCE).until(() -> questions.get() > 5);
+      await().atMost(PATIENCE).until(() -> questions.get() > 5);
       assertThat(votes).hasValue(before);
     }
   }

@@ -1,5 +1,7 @@
 package io.swarmd.raftstore;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -24,7 +26,7 @@ class GroupTest {
     try (TestCluster cluster = new TestCluster(root).start(3)) {
       TestNode leader = cluster.leader();
       for (TestNode node : cluster.nodes) {
-        await().atMost(TestCluster.PATIENCE).until(() -> node.raft.group().members().size() == 3);
+        await().atMost(PATIENCE).until(() -> node.raft.group().members().size() == 3);
         ManagerGroup group = node.raft.group();
         assertThat(group.members()).extracting(Member::raftId).containsExactlyInAnyOrder(0xa0L, 0xa1L, 0xa2L);
         assertThat(group.leader().orElseThrow().nodeId()).isEqualTo(leader.nodeId);
@@ -44,7 +46,7 @@ class GroupTest {
       assertThat(waiting.raft.group().ownRaftId()).isZero();
       assertThat(waiting.raft.group().leaderlessSinceNanos()).isPresent();
       assertThat(waiting.store.events).containsExactly("installed 0");
-      assertThatThrownBy(() -> waiting.raft.log().readBarrier().get(5, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> waiting.raft.log().readBarrier().get(PATIENCE_SECONDS, TimeUnit.SECONDS))
           .hasMessageContaining("not part of the group yet");
     }
   }
@@ -54,7 +56,7 @@ class GroupTest {
     try (TestCluster cluster = new TestCluster(root).start(1)) {
       TestNode late = cluster.node(1, new RaftSettings.Start.Join());
       Member nowhere = new Member(0xa1, "node1", "127.0.0.1:1", false, true);
-      assertThatThrownBy(() -> cluster.leader().raft.group().add(nowhere).get(20, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> cluster.leader().raft.group().add(nowhere).get(PATIENCE_SECONDS, TimeUnit.SECONDS))
           .hasMessageContaining("raft: cannot add a1.node1: ");
       assertThat(cluster.leader().raft.group().members()).hasSize(1);
       cluster.nodes.add(late.start());
@@ -82,10 +84,10 @@ class GroupTest {
   void aRemovedManagerIsGoneAndTheOthersGoOn() throws Exception {
     try (TestCluster cluster = new TestCluster(root).start(3)) {
       TestNode removed = cluster.followers().getFirst();
-      cluster.leader().raft.group().remove(removed.raft.group().ownRaftId()).get(20, TimeUnit.SECONDS);
+      cluster.leader().raft.group().remove(removed.raft.group().ownRaftId()).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       assertThat(cluster.leader().raft.group().members()).hasSize(2);
       // It starts elections without success and learns of its removal.
-      await().atMost(TestCluster.PATIENCE).until(() -> removed.store.failure != null);
+      await().atMost(PATIENCE).until(() -> removed.store.failure != null);
       assertThat(removed.store.failure).hasMessage("raft: member was removed from the cluster");
       removed.close();
       cluster.put("a", "1");
@@ -97,9 +99,9 @@ class GroupTest {
     try (TestCluster cluster = new TestCluster(root).start(3)) {
       TestNode old = cluster.leader();
       TestNode next = cluster.followers().getFirst();
-      old.raft.group().transferLeadership(next.raft.group().ownRaftId()).get(20, TimeUnit.SECONDS);
-      await().atMost(TestCluster.PATIENCE).until(() -> cluster.leader() == next);
-      assertThatThrownBy(() -> old.raft.group().transferLeadership(0xa0).get(20, TimeUnit.SECONDS))
+      old.raft.group().transferLeadership(next.raft.group().ownRaftId()).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      await().atMost(PATIENCE).until(() -> cluster.leader() == next);
+      assertThatThrownBy(() -> old.raft.group().transferLeadership(0xa0).get(PATIENCE_SECONDS, TimeUnit.SECONDS))
           .hasMessageContaining("node lost leader status");
     }
   }
@@ -111,9 +113,9 @@ class GroupTest {
       long raftId = moved.raft.group().ownRaftId();
       moved.close();
       moved.startElsewhere();
-      cluster.leader().raft.group().updateAddress(raftId, moved.address()).get(20, TimeUnit.SECONDS);
+      cluster.leader().raft.group().updateAddress(raftId, moved.address()).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       for (TestNode node : cluster.nodes) {
-        await().atMost(TestCluster.PATIENCE).until(() -> node.raft.group().members().stream()
+        await().atMost(PATIENCE).until(() -> node.raft.group().members().stream()
             .anyMatch(member -> member.raftId() == raftId && member.address().equals(moved.address())));
       }
       cluster.put("a", "1");
@@ -130,11 +132,11 @@ class GroupTest {
       group.onChange(() -> reported.set(group.members().size()));
       TestNode joining = cluster.node(1, new RaftSettings.Start.Join()).start();
       cluster.nodes.add(joining);
-      Thread asking = Thread.ofPlatform().start(() -> await().atMost(TestCluster.PATIENCE)
+      Thread asking = Thread.ofPlatform().start(() -> await().atMost(PATIENCE)
           .pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(2)).until(() -> group.members().size() == 2));
       cluster.add(joining, 0xa1);
       asking.join();
-      await().atMost(TestCluster.PATIENCE).until(() -> reported.get() == 2);
+      await().atMost(PATIENCE).until(() -> reported.get() == 2);
     }
   }
 
@@ -147,16 +149,16 @@ class GroupTest {
       TestNode second = cluster.followers().getLast();
       second.raft.group().onChange(changes::incrementAndGet);
       first.close();
-      await().atMost(TestCluster.PATIENCE).until(() -> leader.raft.group().members().stream()
+      await().atMost(PATIENCE).until(() -> leader.raft.group().members().stream()
           .anyMatch(member -> member.nodeId().equals(first.nodeId) && !member.reachable()));
       leader.close();
-      await().atMost(TestCluster.PATIENCE).until(() -> second.raft.group().leaderlessSinceNanos().isPresent());
+      await().atMost(PATIENCE).until(() -> second.raft.group().leaderlessSinceNanos().isPresent());
       assertThat(second.raft.group().leader()).isEmpty();
-      await().atMost(TestCluster.PATIENCE).until(() -> changes.get() > 0);
-      await().atMost(TestCluster.PATIENCE).until(() -> reachable(second).equals(List.of(second.nodeId)));
+      await().atMost(PATIENCE).until(() -> changes.get() > 0);
+      await().atMost(PATIENCE).until(() -> reachable(second).equals(List.of(second.nodeId)));
       leader.start();
       cluster.leader();
-      await().atMost(TestCluster.PATIENCE).until(() -> reachable(second).contains(leader.nodeId));
+      await().atMost(PATIENCE).until(() -> reachable(second).contains(leader.nodeId));
       assertThat(cluster.leader().raft.group().leaderlessSinceNanos()).isEmpty();
     }
   }

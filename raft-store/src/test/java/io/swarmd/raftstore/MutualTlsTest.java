@@ -1,5 +1,7 @@
 package io.swarmd.raftstore;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,7 +21,6 @@ import io.swarmd.raftstore.sealing.KeyRing;
 import io.swarmd.raftstore.sealing.KeyRingService;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -82,11 +83,11 @@ class MutualTlsTest {
           NodeChannels.toManager(new NodeIdentity(credentials("node7", Role.WORKER)), address).build();
       ManagedChannel manager = NodeChannels.toManager(identity("node8"), address).build();
       try {
-        assertThatThrownBy(() -> RaftTransportGrpc.newBlockingStub(worker).withDeadlineAfter(10, TimeUnit.SECONDS)
+        assertThatThrownBy(() -> RaftTransportGrpc.newBlockingStub(worker).withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
             .requestVote(RaftFrame.getDefaultInstance())).hasMessageContaining("PERMISSION_DENIED");
-        assertThatThrownBy(() -> KeyRingService.fetch(worker, Duration.ofSeconds(10)))
+        assertThatThrownBy(() -> KeyRingService.fetch(worker, PATIENCE))
             .hasMessageContaining("PERMISSION_DENIED");
-        KeyRing fetched = KeyRingService.fetch(manager, Duration.ofSeconds(10));
+        KeyRing fetched = KeyRingService.fetch(manager, PATIENCE);
         assertThat(fetched.current().bytes()).isEqualTo(cluster.keys.current().bytes());
       } finally {
         worker.shutdownNow();

@@ -1,5 +1,6 @@
 package io.swarmd.raftstore;
 
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.reflect.Field;
@@ -45,7 +46,7 @@ class PauseTest {
       cluster.put("b", "1");
       TestNode stays = cluster.leader();
       TestNode goes = cluster.followers().getFirst();
-      stays.raft.group().remove(goes.raft.group().ownRaftId()).get(20, TimeUnit.SECONDS);
+      stays.raft.group().remove(goes.raft.group().ownRaftId()).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       cluster.nodes.remove(goes);
       goes.close();
       cluster.put("c", "1");

@@ -1,5 +1,7 @@
 package io.swarmd.raftstore;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -44,7 +46,7 @@ class RaftLogTest {
         pending.add(cluster.putAsync("id" + i % 50, "value " + i));
       }
       for (CompletableFuture<Void> one : pending) {
-        one.get(20, TimeUnit.SECONDS);
+        one.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       }
       cluster.awaitEqual();
       assertThat(cluster.nodes).allSatisfy(node -> assertThat(node.store.version()).isEqualTo(500));
@@ -56,7 +58,8 @@ class RaftLogTest {
     try (TestCluster cluster = new TestCluster(root).start(2)) {
       TestNode leader = cluster.leader();
       Object decoded = new Object();
-      leader.raft.log().append(MapStore.entry(leader.store.leadsIn, 0, "a", "1", decoded)).get(10, TimeUnit.SECONDS);
+      leader.raft.log().append(MapStore.entry(leader.store.leadsIn, 0, "a", "1", decoded))
+          .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       cluster.awaitEqual();
       assertThat(leader.store.decoded).containsExactly(decoded);
       assertThat(cluster.followers().getFirst().store.decoded).containsExactly((Object) null);
@@ -73,7 +76,7 @@ class RaftLogTest {
       assertThat(next).isNotSameAs(old);
       cluster.put("b", "2");
       old.start();
-      await().atMost(TestCluster.PATIENCE).until(() -> old.store.values().containsKey("b"));
+      await().atMost(PATIENCE).until(() -> old.store.values().containsKey("b"));
       cluster.awaitEqual();
     }
   }

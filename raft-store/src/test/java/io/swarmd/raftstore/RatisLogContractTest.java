@@ -1,5 +1,8 @@
 package io.swarmd.raftstore;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.RealEnvironment;
 import io.swarmd.raftstore.sealing.KeyRing;
@@ -30,8 +33,6 @@ class RatisLogContractTest extends ReplicatedLogContract {
   }
 
   private static final class RatisCluster implements LogCluster {
-
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final Environment environment = new RealEnvironment();
     private final List<TestNode> nodes = new ArrayList<>();
@@ -74,7 +75,7 @@ class RatisLogContractTest extends ReplicatedLogContract {
         Member member = new Member(1 + i, nodes.get(i).nodeId, nodes.get(i).address(), false, true);
         await("the founder to lead", () -> nodes.getFirst().raft.group().leader().isPresent());
         try {
-          nodes.getFirst().raft.group().add(member).get(20, TimeUnit.SECONDS);
+          nodes.getFirst().raft.group().add(member).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         } catch (Exception failure) {
           throw new AssertionError(failure);
         }

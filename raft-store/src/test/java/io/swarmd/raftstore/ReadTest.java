@@ -1,7 +1,8 @@
 package io.swarmd.raftstore;
 
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.swarmd.raftstore.transport.ScriptedFollower;
 import io.swarmd.store.group.ManagerGroup.Member;
@@ -26,13 +27,13 @@ class ReadTest {
         ScriptedFollower follower =
             new ScriptedFollower(ScriptedFollower::taken, chunk -> InstallSnapshotReplyProto.newBuilder())) {
       TestNode leader = cluster.leader();
-      leader.raft.group().add(new Member(0xa1, "node1", follower.address(), false, true)).get(20, TimeUnit.SECONDS);
+      leader.raft.group().add(new Member(0xa1, "node1", follower.address(), false, true)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       for (int round = 0; round < 2; round++) {
         follower.follows = false;
         CompletableFuture<Void> read =
             await().until(() -> leader.raft.log().readBarrier(), answered -> !answered.isDone());
         follower.follows = true;
-        read.get(20, TimeUnit.SECONDS);
+        read.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       }
     }
   }
@@ -43,14 +44,14 @@ class ReadTest {
         new TestCluster(root, settings -> settings.withElectionTimeout(Duration.ofSeconds(20))).start(3)) {
       cluster.put("a", "1");
       TestNode former = cluster.leader();
-      former.raft.log().readBarrier().get(20, TimeUnit.SECONDS);
+      former.raft.log().readBarrier().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       cluster.nodes.remove(former);
       former.disconnect();
       cluster.restartBase();
       cluster.put("a", "2");
       CompletableFuture<Void> read = former.raft.log().readBarrier();
       former.close();
-      assertThatThrownBy(() -> read.get(20, TimeUnit.SECONDS)).hasMessageContaining("no longer leads");
+      assertThatThrownBy(() -> read.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).hasMessageContaining("no longer leads");
     }
   }
 }

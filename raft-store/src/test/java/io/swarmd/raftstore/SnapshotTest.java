@@ -1,5 +1,6 @@
 package io.swarmd.raftstore;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -34,7 +35,7 @@ class SnapshotTest {
   private static void changeLeader(TestCluster cluster) {
     long term = cluster.leader().store.leadsIn;
     cluster.leader().raft.stepDown().join();
-    await().atMost(TestCluster.PATIENCE).until(() -> cluster.leader().store.leadsIn > term);
+    await().atMost(PATIENCE).until(() -> cluster.leader().store.leadsIn > term);
     cluster.restartBase();
   }
 
@@ -51,7 +52,7 @@ class SnapshotTest {
       write(cluster, "last", 20);
       awaitCut(cluster);
       late.start();
-      await().atMost(TestCluster.PATIENCE).until(() -> late.store.installs == 2);
+      await().atMost(PATIENCE).until(() -> late.store.installs == 2);
       cluster.awaitEqual();
       assertThat(late.store.values()).hasSize(225);
 
@@ -65,14 +66,14 @@ class SnapshotTest {
   /** Waits until the leader has no segment with the first entries left. */
   private static void awaitCut(TestCluster cluster) {
     Path log = cluster.leader().directory.resolve("log");
-    await().atMost(TestCluster.PATIENCE).until(() -> files(log).stream()
+    await().atMost(PATIENCE).until(() -> files(log).stream()
         .map(file -> file.getFileName().toString())
         .noneMatch(name -> name.startsWith("log_0-") || name.startsWith("log_inprogress_0")));
   }
 
   /** Snapshots are taken beside the log: waits until the leader has one. */
   private static void awaitSnapshot(TestCluster cluster) {
-    await().atMost(TestCluster.PATIENCE).until(() -> files(cluster.leader().directory).stream()
+    await().atMost(PATIENCE).until(() -> files(cluster.leader().directory).stream()
         .anyMatch(file -> file.toString().matches(".*/sm/\\d+_\\d+/.*")));
   }
 

@@ -1,5 +1,7 @@
 package io.swarmd.raftstore;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static org.awaitility.Awaitility.await;
 
 import io.swarmd.raftstore.sealing.KeyRing;
@@ -18,8 +20,6 @@ import org.awaitility.Awaitility;
 
 /** Managers for tests, all in this process. */
 final class TestCluster implements AutoCloseable {
-
-  static final Duration PATIENCE = Duration.ofSeconds(20);
 
   static {
     // When a leader's log cannot be written, one Ratis thread closes it while another may still check it for a leadership change.
@@ -70,7 +70,8 @@ final class TestCluster implements AutoCloseable {
   }
 
   void add(TestNode node, long raftId) throws Exception {
-    leader().raft.group().add(new Member(raftId, node.nodeId, node.address(), false, true)).get(20, TimeUnit.SECONDS);
+    leader().raft.group().add(new Member(raftId, node.nodeId, node.address(), false, true))
+        .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
 
   TestNode leader() {
@@ -96,7 +97,7 @@ final class TestCluster implements AutoCloseable {
     long end = System.nanoTime() + PATIENCE.toNanos();
     while (true) {
       try {
-        putAsync(id, value).get(20, TimeUnit.SECONDS);
+        putAsync(id, value).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         return;
       } catch (ExecutionException failure) {
         if (System.nanoTime() > end) {

@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What {@code swarmctl network check} asks of nodes, and how it shows their answers. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class NetworkCheckTest {
 
   private final PlayedNodes played = new PlayedNodes();

@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Requests of the commands that connect to a task, and how they use the responses. */
-@Timeout(30)
+@Timeout(TEST_SECONDS)
 class ReachCommandsTest {
 
   private final PlayedTask task = new PlayedTask();

@@ -1,5 +1,6 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -60,7 +61,6 @@ class AnyControlRequestTest {
 
   private static final int REQUESTS = Integer.getInteger("any.requests", 500);
   private static final long SEED = Long.getLong("any.seed", 1);
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration STREAM = Duration.ofMillis(300);
   /** More than a hollow node on a small machine can run during a test. */
   private static final long MOST_TASKS = 10;

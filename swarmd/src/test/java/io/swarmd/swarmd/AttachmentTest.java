@@ -1,5 +1,6 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -30,7 +31,6 @@ import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.NodeChannels;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -42,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Attaches to a network of real managers, as a worker does for {@code docker run --network}. */
 class AttachmentTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int CALL_SECONDS = 20;
   /** Room for the gateway, the worker's node, the other node and two containers. */
   private static final String SMALL = "10.77.0.0/29";

@@ -1,5 +1,6 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -105,7 +106,6 @@ class AuthorizationWalkTest {
       "docker.swarmkit.v1.RaftMembership", "swarmd.v1.RaftTransport", "swarmd.v1.KeyRing",
       "swarmd.v1.Farewell");
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   /** Admitted streams stay open; a refusal arrives in a fraction of this time. */
   private static final Duration LET_IN = Duration.ofSeconds(2);
 

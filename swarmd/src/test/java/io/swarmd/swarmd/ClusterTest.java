@@ -1,5 +1,7 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -31,7 +33,6 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -41,8 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Complete nodes with real sockets, TLS, Raft and disks, and the hollow executor. */
 class ClusterTest {
-
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @TempDir
   private Path base;
@@ -205,7 +204,7 @@ class ClusterTest {
     for (String noise : List.of("GET / HTTP/1.1\r\nHost: x\r\n\r\n", "\0\1\2garbage".repeat(1_000))) {
       HostPortTarget target = HostPortTarget.of(swarm.address("m1"));
       try (Socket socket = new Socket(target.host(), target.port())) {
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout(PATIENCE_SECONDS * 1000);
         OutputStream out = socket.getOutputStream();
         out.write(noise.getBytes(StandardCharsets.ISO_8859_1));
         out.flush();

@@ -1,5 +1,6 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,7 +14,6 @@ import io.swarmd.swarmd.DockerDrivenNode.CommandResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -26,8 +26,6 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(300)
 class DockerBesideEngineTest {
-
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private static Folder folder;
   private static Machine machine;

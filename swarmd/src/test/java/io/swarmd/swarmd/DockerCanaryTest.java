@@ -1,10 +1,10 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,8 +13,6 @@ import org.junit.jupiter.api.Timeout;
 /** A canary, as users of {@code docker} see it. */
 @Timeout(300)
 class DockerCanaryTest {
-
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private static List<String> images(DockerDrivenNode node) {
     return node.output("service", "ps", "-f", "desired-state=running", "--format", "{{.Image}}", "web").lines().toList();

@@ -1,5 +1,6 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -25,7 +26,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(240)
 class DockerEngineTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   /**
    * The two ends of the connection to the Engine's machine. These addresses are reserved for documentation, so they are not
    * routed anywhere else.

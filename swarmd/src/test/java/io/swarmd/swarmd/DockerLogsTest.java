@@ -1,11 +1,11 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.swarmd.dockerapi.http.UnixRequest;
 import java.io.IOException;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 class DockerLogsTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String TALK = "i=0; while [ $i -lt 9 ]; do i=$((i + 1)); echo line $i; done; exec sleep 1000";
 
   private static DockerDrivenNode node;

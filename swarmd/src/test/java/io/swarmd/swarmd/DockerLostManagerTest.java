@@ -1,5 +1,6 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,7 +8,6 @@ import io.swarmd.dockerapi.swarm.NodeLife.State;
 import io.swarmd.testtools.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 class DockerLostManagerTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String CONTROL = "{{.Swarm.ControlAvailable}}";
 
   private Path base;

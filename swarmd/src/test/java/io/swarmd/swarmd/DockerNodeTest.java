@@ -1,5 +1,6 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,7 +17,6 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -27,8 +27,6 @@ import org.junit.jupiter.api.Timeout;
 /** A node whose tasks are containers of an Engine on the same machine. */
 @Timeout(180)
 class DockerNodeTest {
-
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private Folder folder;
   private Machine machine;

@@ -1,5 +1,6 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,7 +17,6 @@ import io.swarmd.model.schedule.ExecRuns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -30,8 +30,6 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(300)
 class DockerScheduleTest {
-
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private static String replicas(DockerDrivenNode node) {
     return node.output("service", "ls", "--format", "{{.Replicas}}");

@@ -1,10 +1,10 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,8 +18,6 @@ import org.junit.jupiter.api.Timeout;
 /** {@code docker service}, and the objects that services use. */
 @Timeout(300)
 class DockerServiceCommandsTest {
-
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private static DockerDrivenNode node;
 

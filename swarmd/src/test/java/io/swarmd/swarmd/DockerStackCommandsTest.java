@@ -1,12 +1,12 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 class DockerStackCommandsTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String COMPOSE = """
       version: "3.8"
       services:

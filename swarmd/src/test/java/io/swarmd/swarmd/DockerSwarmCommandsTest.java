@@ -1,5 +1,6 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,7 +8,6 @@ import io.swarmd.dockerapi.http.UnixRequest;
 import io.swarmd.dockerapi.swarm.NodeLife.State;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,8 +18,6 @@ import org.junit.jupiter.api.Timeout;
 /** {@code docker swarm} and {@code docker node}: joining, using and leaving a cluster. */
 @Timeout(300)
 class DockerSwarmCommandsTest {
-
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private Path base;
   private DockerDrivenNode first;

@@ -1,5 +1,6 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -29,7 +30,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
@@ -41,8 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A swarm with an external certificate authority, over real connections (identity sheet, section 10). */
 class ExternalAuthorityTest {
-
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private final String clusterId = ObjectId.next(new SecureRandom());
   private final String firstId = ObjectId.next(new SecureRandom());

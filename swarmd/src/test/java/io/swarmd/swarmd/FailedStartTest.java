@@ -1,5 +1,6 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -7,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -20,7 +20,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("others have nodes of their own meanwhile")
 class FailedStartTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Set<String> LOOPS =
       Set.of("node", "agent-session", "agent-worker", "agent-logs", "manager-supervisor", "store", "leadership");
 

@@ -1,5 +1,6 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -30,7 +31,6 @@ import io.swarmd.identity.transport.NodeChannels;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A worker that knows only a follower still reaches the leader. */
 class FollowerTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final SessionRequest REQUEST = SessionRequest.newBuilder()
       .setDescription(NodeDescription.newBuilder().setHostname("sent-by-the-worker")).build();
 

@@ -1,5 +1,6 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -41,7 +42,6 @@ import net.jqwik.api.lifecycle.BeforeContainer;
 /** Messages from clients without a certificate are answered or clearly refused. */
 class HostileMessagesTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   /** A call that waits for a status which never comes lasts as long as the caller's deadline. */
   private static final Duration SHORT = Duration.ofMillis(400);
   private static final Set<Code> CLEAR = Set.of(Code.OK, Code.INVALID_ARGUMENT, Code.NOT_FOUND, Code.INTERNAL,

@@ -1,5 +1,6 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -27,7 +28,6 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,8 +39,6 @@ import picocli.CommandLine;
 
 /** Nodes that leave their swarm (identity sheet, 13.10 and 15.10). */
 class LeaveTest {
-
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @TempDir
   private Path base;

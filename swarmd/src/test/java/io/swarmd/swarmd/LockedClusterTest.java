@@ -1,5 +1,6 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -39,7 +40,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -55,7 +55,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Managers whose keys are locked on disk (identity sheet, section 11). */
 class LockedClusterTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String LOCKED_TEXT = "node is locked, and needs a valid unlock key";
 
   @TempDir

@@ -1,10 +1,10 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 class NetworkWarningsTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String REASON = "no suitable node (network secret needs WireGuard, and swarmd there does not support it: "
       + "overlay networks not available on 1 node)";
 

@@ -1,5 +1,6 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
@@ -15,8 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The daemon as a process: how it ends, and what it prints when it cannot start. */
 @Timeout(120)
 class ProcessEndTest {
-
-  private static final long PATIENCE_SECONDS = 60;
 
   @TempDir private Path directory;
 

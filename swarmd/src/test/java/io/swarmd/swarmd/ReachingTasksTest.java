@@ -1,8 +1,9 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusException;
@@ -64,7 +65,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ReachingTasksTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String MARK = "ready?";
   private static final User ALICE = User.newBuilder().setName("alice").setWay(User.Way.CERTIFICATE).build();
 

@@ -1,5 +1,6 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -26,7 +27,6 @@ import io.swarmd.api.UpdateNodeRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -39,8 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Running nodes that are promoted and demoted. */
 class RolesTest {
-
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @TempDir
   private Path base;

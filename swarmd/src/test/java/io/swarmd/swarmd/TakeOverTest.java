@@ -1,5 +1,6 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -40,7 +41,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A manager continues from the data of an Engine's manager. The module interop has tests with real Docker Engines. */
 class TakeOverTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final KnownManager SELF = new KnownManager("oldmanager", "198.51.100.2:2377");
   private static final KnownManager OTHER = new KnownManager("othermanager", "198.51.100.3:2377");
   private static final Secret SECRET = Secret.newBuilder().setId("thesecret").build();

@@ -1,7 +1,8 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -29,7 +30,6 @@ import io.swarmd.model.time.WireTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +46,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class TaskLogsTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String COUNTING = "i=0; while :; do i=$((i+1)); echo $i; sleep 0.05; done";
 
   @TempDir

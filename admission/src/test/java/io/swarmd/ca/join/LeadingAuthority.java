@@ -1,5 +1,7 @@
 package io.swarmd.ca.join;
 
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+
 import io.grpc.Server;
 import io.swarmd.api.Cluster;
 import io.swarmd.ca.bootstrap.ClusterSettings;
@@ -28,6 +30,7 @@ import io.swarmd.store.control.ControlLoopRunner;
 import io.swarmd.store.local.LocalStore;
 import io.swarmd.store.simulated.LogFaults;
 import io.swarmd.store.simulated.SimulatedGroup;
+import io.swarmd.testtools.Waits;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -37,7 +40,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 
 /** The certificate authority of a cluster with one manager, on loopback, with its log in memory. */
 final class LeadingAuthority implements AutoCloseable {
@@ -54,10 +56,10 @@ final class LeadingAuthority implements AutoCloseable {
     SimulatedGroup group = new SimulatedGroup(environment, 1, LogFaults.NONE);
     store = LocalStore.start(environment, group.log(0), Metrics.NONE);
     group.elect(0);
-    Awaitility.await().until(() -> store.leading().isPresent());
+    Waits.await().until(() -> store.leading().isPresent());
     authority = CertificateAuthority.create(environment.now().minus(Duration.ofDays(365)));
     cluster = FirstObjects.cluster("c1", authority, ClusterSettings.defaults(), new SecureRandom());
-    store.update(transaction -> transaction.create(Table.CLUSTER, cluster)).get(10, TimeUnit.SECONDS);
+    store.update(transaction -> transaction.create(Table.CLUSTER, cluster)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     ControlLoopRunner.start(environment, store, new SigningLoop(ExternalAuthorities.unreachable()), environment.newLoop("signing"),
         store.leading().orElseThrow(), Metrics.NONE);
     NodeIdentity manager = new NodeIdentity(NodeCredentials.issue(authority,

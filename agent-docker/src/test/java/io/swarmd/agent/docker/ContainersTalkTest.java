@@ -1,8 +1,8 @@
 package io.swarmd.agent.docker;
 
 import static io.swarmd.agent.docker.TestTasks.task;
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.swarmd.agent.exec.LogLine;
 import io.swarmd.agent.exec.LogOptions;

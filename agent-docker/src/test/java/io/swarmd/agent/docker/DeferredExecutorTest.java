@@ -1,5 +1,7 @@
 package io.swarmd.agent.docker;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,7 +14,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,10 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** An Engine that starts after the node, with fake tasks. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class DeferredExecutorTest {
-
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private volatile int port;
 
@@ -59,14 +58,14 @@ class DeferredExecutorTest {
   void aNodeWithoutAnythingElseIsDescribedWhenItsEngineIsThere() throws IOException {
     try (DeferredExecutor late = start(Optional.empty())) {
       CompletableFuture<String> host = late.describe().thenApply(description -> description.getHostname());
-      await().atMost(TIMEOUT).until(late::isMissing);
+      await().atMost(PATIENCE).until(late::isMissing);
       assertThat(host).isNotDone();
       assertThatThrownBy(() -> late.controller(Task.getDefaultInstance(), null)).hasMessageEndingWith("is not available yet");
       HttpServer engine = engine();
-      await().atMost(TIMEOUT).until(host::isDone);
+      await().atMost(PATIENCE).until(host::isDone);
       assertThat(host).isCompletedWithValue("containers");
       assertThat(late.isMissing()).isFalse();
-      await().atMost(TIMEOUT).until(() -> !late.isSearching());
+      await().atMost(PATIENCE).until(() -> !late.isSearching());
       engine.stop(0);
     }
   }
@@ -74,10 +73,10 @@ class DeferredExecutorTest {
   @Test
   void aNodeOfProcessesFollowsAnEngineThatComes() throws IOException {
     try (DeferredExecutor late = start(Optional.of(new HollowExecutor("processes", 1, 1)))) {
-      await().atMost(TIMEOUT).until(late::isMissing);
+      await().atMost(PATIENCE).until(late::isMissing);
       assertThat(host(late)).isEqualTo("processes");
       HttpServer engine = engine();
-      await().atMost(TIMEOUT).until(() -> host(late).equals("containers"));
+      await().atMost(PATIENCE).until(() -> host(late).equals("containers"));
       engine.stop(0);
     }
   }
@@ -87,10 +86,10 @@ class DeferredExecutorTest {
   @Tag("podman-1")
   void theEngineMayComeAtAnotherAddress() throws IOException {
     try (DeferredExecutor late = start(Optional.of(new HollowExecutor("processes", 1, 1)))) {
-      await().atMost(TIMEOUT).until(late::isMissing);
+      await().atMost(PATIENCE).until(late::isMissing);
       choosePort();
       HttpServer engine = engine();
-      await().atMost(TIMEOUT).until(() -> host(late).equals("containers"));
+      await().atMost(PATIENCE).until(() -> host(late).equals("containers"));
       engine.stop(0);
     }
   }
@@ -98,8 +97,8 @@ class DeferredExecutorTest {
   @Test
   void nobodyLooksForAnEngineOnceItIsClosed() {
     DeferredExecutor late = start(Optional.empty());
-    await().atMost(TIMEOUT).until(late::isMissing);
+    await().atMost(PATIENCE).until(late::isMissing);
     late.close();
-    await().atMost(TIMEOUT).until(() -> !late.isSearching());
+    await().atMost(PATIENCE).until(() -> !late.isSearching());
   }
 }

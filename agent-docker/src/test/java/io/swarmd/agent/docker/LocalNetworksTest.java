@@ -1,5 +1,6 @@
 package io.swarmd.agent.docker;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A fake Engine that has one network and refuses to create others. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class LocalNetworksTest {
 
   private static final String SETTINGS = "{\"Name\":\"settings\",\"Internal\":false,\"EnableIPv6\":false,"

@@ -1,5 +1,6 @@
 package io.swarmd.agent.access;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
@@ -21,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
+@Timeout(TEST_SECONDS)
 class MetricsPageTest {
 
   private static final ErrorCounters ASKED =

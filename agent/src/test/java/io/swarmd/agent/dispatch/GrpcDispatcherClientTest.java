@@ -1,7 +1,8 @@
 package io.swarmd.agent.dispatch;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.hamcrest.Matchers.is;
 
 import io.grpc.ManagedChannel;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
+@Timeout(TEST_SECONDS)
 class GrpcDispatcherClientTest {
 
   private final EventLoop loop = new RealEnvironment().newLoop("test");

@@ -1,5 +1,6 @@
 package io.swarmd.agent.image;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -46,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The calls about images between a node and a manager, over a real connection. */
-@Timeout(30)
+@Timeout(TEST_SECONDS)
 class ManagersImagesTest {
 
   private static final byte[] LAYER = new byte[3_000_000];

@@ -1,7 +1,8 @@
 package io.swarmd.agent.output;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.swarmd.agent.exec.LogOptions;
 import io.swarmd.agent.exec.LogReading;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(30)
+@Timeout(TEST_SECONDS)
 class CapturedLogsTest {
 
   private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");

@@ -2,9 +2,10 @@ package io.swarmd.agent.process;
 
 import static io.swarmd.agent.TestTasks.command;
 import static io.swarmd.agent.TestTasks.with;
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Duration;
 import io.swarmd.agent.exec.ExitFailure;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs health checks for real processes. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class HealthWatchTest {
 
   private static final TaskDependencies NONE = new TaskDependencies() {

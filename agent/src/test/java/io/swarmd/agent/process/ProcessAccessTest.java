@@ -1,9 +1,10 @@
 package io.swarmd.agent.process;
 
 import static io.swarmd.agent.TestTasks.command;
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.swarmd.agent.access.CommandNotFound;
 import io.swarmd.agent.access.TaskAccess;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens commands and connections in a process task. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class ProcessAccessTest {
 
   @TempDir Path directory;

@@ -2,10 +2,11 @@ package io.swarmd.agent.process;
 
 import static io.swarmd.agent.TestTasks.command;
 import static io.swarmd.agent.TestTasks.with;
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.swarmd.agent.exec.TaskController;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a task gets if the agent is root: its own pids, host name, secrets and limits. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class ProcessExecutorContextTest {
 
   private static final String HIDDEN = "hidden-words-9f31";

@@ -2,10 +2,12 @@ package io.swarmd.agent.process;
 
 import static io.swarmd.agent.TestTasks.command;
 import static io.swarmd.agent.TestTasks.with;
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Duration;
 import io.swarmd.agent.exec.ExitFailure;
@@ -36,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(30)
+@Timeout(TEST_SECONDS)
 class ProcessExecutorTest {
 
   @TempDir Path directory;
@@ -280,7 +282,7 @@ class ProcessExecutorTest {
     TaskController adopted = executor.controller(task, NoDependencies.INSTANCE);
     assertThatThrownBy(() -> adopted.start().join()).hasRootCauseMessage("the process was never started");
     Process late = new ProcessBuilder("sh", records("a").script().toString()).start();
-    assertThat(late.onExit().orTimeout(10, TimeUnit.SECONDS).join().exitValue()).isEqualTo(LaunchScript.CLAIMED);
+    assertThat(late.onExit().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join().exitValue()).isEqualTo(LaunchScript.CLAIMED);
     assertThat(directory.resolve("ran")).doesNotExist();
   }
 

@@ -1,10 +1,11 @@
 package io.swarmd.agent.process;
 
 import static io.swarmd.agent.TestTasks.command;
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
-import static org.awaitility.Awaitility.await;
 
 import io.swarmd.agent.exec.TaskController;
 import io.swarmd.agent.network.ContainerEndpoint;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs processes in their own network namespace, which is empty here. */
-@Timeout(30)
+@Timeout(TEST_SECONDS)
 class ProcessNetworkSetupTest {
 
   private static final PortStatus PORTS = PortStatus.newBuilder()

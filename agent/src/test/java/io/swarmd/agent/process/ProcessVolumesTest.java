@@ -1,6 +1,7 @@
 package io.swarmd.agent.process;
 
 import static io.swarmd.agent.TestTasks.command;
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.agent.exec.MountedVolume;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Needs({Tools.ROOT, "unshare", "mount"})
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class ProcessVolumesTest {
 
   @TempDir

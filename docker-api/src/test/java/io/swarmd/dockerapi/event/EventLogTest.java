@@ -1,7 +1,9 @@
 package io.swarmd.dockerapi.event;
 
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -30,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
+@Timeout(TEST_SECONDS)
 class EventLogTest {
 
   /** A watch that the log has opened. */
@@ -88,7 +90,7 @@ class EventLogTest {
   }
 
   private Watch watch() throws InterruptedException {
-    Watch watch = watches.poll(10, TimeUnit.SECONDS);
+    Watch watch = watches.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
     assertThat(watch).isNotNull();
     return watch;
   }

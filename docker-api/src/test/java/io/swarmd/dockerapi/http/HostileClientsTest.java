@@ -1,5 +1,8 @@
 package io.swarmd.dockerapi.http;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -26,11 +29,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Malicious and broken clients are refused or disconnected, and other clients do not notice. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class HostileClientsTest {
 
   private static final Limits LIMITS = new Limits(40, Duration.ofSeconds(1), Duration.ofSeconds(1));
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final String POST = "POST /things HTTP/1.1\r\nHost: any\r\nContent-Type: application/json\r\n";
 
   private final AtomicInteger changes = new AtomicInteger();
@@ -236,7 +238,7 @@ class HostileClientsTest {
   void clientThatReadsNothingIsDisconnected() throws Exception {
     try (SocketChannel client = connect()) {
       write(client, "GET /endless HTTP/1.1\r\nHost: any\r\n\r\n");
-      assertThat(givenUp.await(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(givenUp.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
     }
   }
 

@@ -1,5 +1,7 @@
 package io.swarmd.dockerapi.http;
 
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class HttpEndpointTest {
 
   private final CountDownLatch gone = new CountDownLatch(1);
@@ -144,7 +146,7 @@ class HttpEndpointTest {
       }
       assertThat(gone.getCount()).isEqualTo(1);
     }
-    assertThat(gone.await(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(gone.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.swarmd.dockerapi.image;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -34,6 +35,7 @@ import io.swarmd.dockerapi.local.LocalEngine;
 import io.swarmd.dockerapi.swarm.NodeLife;
 import io.swarmd.dockerapi.system.Program;
 import io.swarmd.model.service.ServiceOption;
+import io.swarmd.testtools.Waits;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
@@ -45,7 +47,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -53,7 +54,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The manager m1 with an Engine, a registry that the Engine asks, and images on other nodes. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class ImageDigestsTest {
 
   private static final String MANIFEST = "{\"schemaVersion\":2}";
@@ -233,7 +234,7 @@ class ImageDigestsTest {
         new Manager(channel), LocalEngine.at("unix://" + directory.resolve("engine")));
     try (whole) {
       // The first request for the policy may take longer than the server waits.
-      assertThat(Awaitility.await().until(() -> find("private/web:1"), answer -> !answer.startsWith("HTTP/1.1 403")))
+      assertThat(Waits.await().until(() -> find("private/web:1"), answer -> !answer.startsWith("HTTP/1.1 403")))
           .contains("sha256:new");
       assertThat(find("myapp:1")).startsWith("HTTP/1.1 401");
       assertThat(asked).containsExactly("private/web:1 with e30=", "myapp:1 with e30=");

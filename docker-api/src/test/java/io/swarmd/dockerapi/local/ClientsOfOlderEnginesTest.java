@@ -1,5 +1,6 @@
 package io.swarmd.dockerapi.local;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.dockerapi.http.HttpEndpoint;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Requests and responses of clients with a newer API version than the Engine. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class ClientsOfOlderEnginesTest {
 
   private static final String JSON = "application/json";

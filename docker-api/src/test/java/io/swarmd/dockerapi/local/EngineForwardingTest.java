@@ -1,5 +1,6 @@
 package io.swarmd.dockerapi.local;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.dockerapi.http.HttpEndpoint;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Forwards requests to a fake Engine; the tests of the daemon use real ones. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class EngineForwardingTest {
 
   private Path directory;

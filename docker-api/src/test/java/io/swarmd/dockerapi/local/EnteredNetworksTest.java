@@ -1,5 +1,6 @@
 package io.swarmd.dockerapi.local;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A fake Podman has the network "near". The cluster has "far". */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class EnteredNetworksTest {
 
   private final List<String> entered = new ArrayList<>();

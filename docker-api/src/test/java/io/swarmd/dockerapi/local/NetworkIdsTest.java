@@ -1,5 +1,6 @@
 package io.swarmd.dockerapi.local;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.dockerapi.local.EngineRequests.NetworkIds;
@@ -11,7 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class NetworkIdsTest {
 
   private static final String COPIES = "[{\"Id\":\"copy\",\"Labels\":{\""

@@ -1,5 +1,6 @@
 package io.swarmd.dockerapi.local;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.dockerapi.local.FakeEngine.CannedResponse;
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A fake Engine has the networks "front", a copy of the cluster's, and "near", one of its own. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class NetworkedContainersTest {
 
   private FakeEngine engine;

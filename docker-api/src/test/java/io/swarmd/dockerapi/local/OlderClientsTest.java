@@ -1,5 +1,6 @@
 package io.swarmd.dockerapi.local;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.dockerapi.http.HttpEndpoint;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients with a version that the Engine refuses, as Engine 29 does below 1.44. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class OlderClientsTest {
 
   private Path directory;

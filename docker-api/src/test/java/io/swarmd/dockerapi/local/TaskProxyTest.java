@@ -1,5 +1,6 @@
 package io.swarmd.dockerapi.local;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Requests about containers of other nodes, with fake managers and Engines. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class TaskProxyTest {
 
   private static final String NAME = "web.1.t1";

@@ -1,5 +1,6 @@
 package io.swarmd.dockerapi.local;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** In the Engine's answers, "shown" stands where viewers may look, and "secret" where they may not. */
-@Timeout(30)
+@Timeout(TEST_SECONDS)
 @Tag("teams-35")
 class ViewedEngineTest {
 

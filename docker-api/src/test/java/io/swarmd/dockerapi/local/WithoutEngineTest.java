@@ -1,5 +1,6 @@
 package io.swarmd.dockerapi.local;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The errors of a node whose Engine has stopped. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class WithoutEngineTest {
 
   private static final int IMAGE_BYTES = 6 << 20;

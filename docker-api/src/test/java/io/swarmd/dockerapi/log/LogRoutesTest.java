@@ -1,5 +1,7 @@
 package io.swarmd.dockerapi.log;
 
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -38,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class LogRoutesTest {
 
   private final CountDownLatch cancelled = new CountDownLatch(1);
@@ -119,7 +121,7 @@ class LogRoutesTest {
         }
         assertThat(cancelled.getCount()).isEqualTo(1);
       }
-      assertThat(cancelled.await(30, TimeUnit.SECONDS)).isTrue();
+      assertThat(cancelled.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
     });
   }
 

@@ -1,5 +1,6 @@
 package io.swarmd.dockerapi.member;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** For objects with all possible fields, responses contain all members of the API and no others. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class EveryAnswerTest {
 
   private static final int NEWEST = ApiVersion.NEWEST.minor();

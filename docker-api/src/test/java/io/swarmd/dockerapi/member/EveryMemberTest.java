@@ -1,5 +1,6 @@
 package io.swarmd.dockerapi.member;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Each member that a client sends is stored and returned, or refused by name. It also survives when clients of any version read
  * the object and write it back, including those without the member.
  */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class EveryMemberTest {
 
   private static final int NEWEST = ApiVersion.NEWEST.minor();

@@ -1,5 +1,6 @@
 package io.swarmd.dockerapi.member;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.dockerapi.http.UnixRequest;
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests that browsers send for pages of other sites. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class OtherSitesTest {
 
   private static final String REFUSED = "HTTP/1.1 403";

@@ -1,5 +1,6 @@
 package io.swarmd.dockerapi.member;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.dockerapi.swarm.NodeLife.State;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** All routes of the first release still exist, for Docker's clients and other programs. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class ReleasedRoutesTest {
 
   private static final String UNKNOWN = "page not found";

@@ -1,5 +1,6 @@
 package io.swarmd.dockerapi.swarm;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares all swarm commands and routes, in every state of the node, with the answers of Docker Engine. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class NodeAnswersTest {
 
   private static final String DONE = "599 done";

@@ -1,5 +1,6 @@
 package io.swarmd.dockerapi.volume;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class VolumesTest {
 
   private static final String DATA = """

@@ -1,5 +1,6 @@
 package io.swarmd.identity.fuzz;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
@@ -13,7 +14,6 @@ import io.swarmd.identity.token.JoinToken;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -29,8 +29,6 @@ import net.jqwik.api.constraints.Size;
 
 /** Damaged, random and malicious text is refused in one line: no parser crashes or loops. */
 class DamagedTextTest {
-
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   @Provide
   Arbitrary<List<Damage>> damage() {

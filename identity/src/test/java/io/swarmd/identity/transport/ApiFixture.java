@@ -1,5 +1,7 @@
 package io.swarmd.identity.transport;
 
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+
 import com.google.protobuf.Internal;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
@@ -60,7 +62,7 @@ final class ApiFixture implements AutoCloseable {
   /** The status with which a call of the method ends. */
   static <Q, A> Status call(Channel channel, MethodDescriptor<Q, A> method) {
     try {
-      var call = channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(10, TimeUnit.SECONDS));
+      var call = channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS));
       ClientCalls.blockingServerStreamingCall(call, empty(method)).forEachRemaining(answer -> {});
       return Status.OK;
     } catch (StatusRuntimeException ended) {

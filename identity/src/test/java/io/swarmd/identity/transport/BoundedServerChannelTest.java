@@ -8,11 +8,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.swarmd.identity.transport.RemoteApi.BoundedServerChannel;
+import io.swarmd.testtools.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 class BoundedServerChannelTest {
@@ -54,7 +54,7 @@ class BoundedServerChannelTest {
         assertThat(admitted(third)).isFalse();
       }
       first.close();
-      Awaitility.await().until(() -> {
+      Waits.await().until(() -> {
         try (Socket fourth = new Socket("127.0.0.1", port)) {
           return admitted(fourth);
         }

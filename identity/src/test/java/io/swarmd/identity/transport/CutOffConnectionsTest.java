@@ -1,5 +1,6 @@
 package io.swarmd.identity.transport;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,7 +12,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -36,7 +36,7 @@ class CutOffConnectionsTest {
       for (int round = 0; round < 3; round++) {
         cutOff(connected(api.server.getPort()));
       }
-      await().atMost(Duration.ofSeconds(10)).untilAsserted(() -> assertThat(openPipes()).isLessThan(before + CONNECTIONS));
+      await().atMost(PATIENCE).untilAsserted(() -> assertThat(openPipes()).isLessThan(before + CONNECTIONS));
     }
   }
 

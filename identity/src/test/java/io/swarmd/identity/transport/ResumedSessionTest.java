@@ -1,5 +1,7 @@
 package io.swarmd.identity.transport;
 
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
@@ -21,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A manager of another implementation lets clients resume their TLS sessions, as Docker Engines do. It then uses the certificate
  * of the first handshake, so a node that was promoted since must not resume its session.
  */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class ResumedSessionTest {
 
   private static final byte[] SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
@@ -38,7 +40,7 @@ class ResumedSessionTest {
     ManagedChannel channel = NodeChannels.toManager(node, "127.0.0.1:" + server.getLocalPort()).build();
     channel.getState(true);
     try (SSLSocket client = (SSLSocket) server.accept()) {
-      client.setSoTimeout(10_000);
+      client.setSoTimeout(PATIENCE_SECONDS * 1000);
       // The session ticket follows the handshake: the client has read it once it answers.
       client.getOutputStream().write(SETTINGS);
       client.getInputStream().readNBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".length() + 2 * SETTINGS.length);

@@ -1,5 +1,7 @@
 package io.swarmd.identity.transport;
 
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
@@ -16,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A manager that names no protocol is spoken with all the same, as Engines are that renewed their certificate. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class UnnamedProtocolTest {
 
   private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
@@ -38,7 +40,7 @@ class UnnamedProtocolTest {
           "127.0.0.1:" + server.getLocalPort()).build();
       channel.getState(true);
       try (SSLSocket client = (SSLSocket) server.accept()) {
-        client.setSoTimeout(10_000);
+        client.setSoTimeout(PATIENCE_SECONDS * 1000);
         String first = new String(client.getInputStream().readNBytes(PREFACE.length()), StandardCharsets.US_ASCII);
         assertThat(first).isEqualTo(PREFACE);
         assertThat(client.getApplicationProtocol()).isEqualTo(protocol);

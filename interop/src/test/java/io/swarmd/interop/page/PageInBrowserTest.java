@@ -1,5 +1,6 @@
 package io.swarmd.interop.page;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -20,7 +21,6 @@ import io.swarmd.web.access.Access;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -41,8 +41,6 @@ class PageInBrowserTest {
   private static final String HARMFUL = "shop_<img src=x onerror=alert(1)>";
   private static final String LONG_ERROR = "starting container failed: "
       + "failed to create task: /usr/local/lib/modules/a-name-without-any-end/".repeat(8);
-  /** Longer than the page needs to notice a silent stream. */
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
   private static final int SLASH = 191;
   private static final int TAB = 9;
   private static final int ENTER = 13;

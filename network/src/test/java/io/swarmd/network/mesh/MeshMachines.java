@@ -1,6 +1,7 @@
 package io.swarmd.network.mesh;
 
 import static io.swarmd.network.mesh.Samples.address;
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 
 import io.swarmd.api.Network;
 import io.swarmd.api.NetworkAttachment;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 
 /** Machines as network namespaces of the real kernel, for tests of published ports. */
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 abstract class MeshMachines {
 
   private static final int CLIENT = 100;

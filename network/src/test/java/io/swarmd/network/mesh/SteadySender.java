@@ -1,6 +1,7 @@
 package io.swarmd.network.mesh;
 
 import io.swarmd.network.kernel.NetworkNamespace;
+import io.swarmd.testtools.Waits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -10,7 +11,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.awaitility.Awaitility;
 
 /** Sends datagrams from one port without a pause, like programs that send logs or metrics. */
 final class SteadySender implements AutoCloseable {
@@ -46,7 +46,7 @@ final class SteadySender implements AutoCloseable {
   /** Waits until more datagrams have been sent. */
   void awaitMore() {
     int before = sent.get();
-    Awaitility.await().until(() -> sent.get() > before + 2);
+    Waits.await().until(() -> sent.get() > before + 2);
   }
 
   /** Returns the latest answer. */

@@ -1,8 +1,8 @@
 package io.swarmd.network.mesh;
 
 import static io.swarmd.network.mesh.Samples.networks;
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.swarmd.api.PortConfig.Protocol;
 import io.swarmd.api.PortConfig.PublishMode;

@@ -6,8 +6,8 @@ import static io.swarmd.network.names.Picture.overlay;
 import static io.swarmd.network.names.Picture.service;
 import static io.swarmd.network.names.Picture.task;
 import static io.swarmd.network.names.Picture.taskIn;
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworkChange;

@@ -1,7 +1,7 @@
 package io.swarmd.network.vip;
 
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworkEndpoint;

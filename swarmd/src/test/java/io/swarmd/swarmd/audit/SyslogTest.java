@@ -1,5 +1,7 @@
 package io.swarmd.swarmd.audit;
 
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -30,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(30)
+@Timeout(TEST_SECONDS)
 class SyslogTest {
 
   private static final Line LINE = Line.begin(Instant.parse("2026-12-22T12:03:07.123456789Z"), 7).with("user", "jörg");
@@ -108,7 +110,7 @@ class SyslogTest {
   @Test
   void aDatagramIsOneMessage() throws IOException {
     try (DatagramSocket server = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
-      server.setSoTimeout(10_000);
+      server.setSoTimeout(PATIENCE_SECONDS * 1000);
       send("udp://127.0.0.1:" + server.getLocalPort());
       DatagramPacket packet = new DatagramPacket(new byte[1000], 1000);
       server.receive(packet);
@@ -119,11 +121,11 @@ class SyslogTest {
   @Test
   void tcpCountsOctets() throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      server.setSoTimeout(10_000);
+      server.setSoTimeout(PATIENCE_SECONDS * 1000);
       send("tcp://127.0.0.1:" + server.getLocalPort());
       byte[] expected = (MESSAGE.getBytes(UTF_8).length + " " + MESSAGE).getBytes(UTF_8);
       try (Socket client = server.accept()) {
-        client.setSoTimeout(10_000);
+        client.setSoTimeout(PATIENCE_SECONDS * 1000);
         assertThat(client.getInputStream().readNBytes(expected.length)).isEqualTo(expected);
       }
     }

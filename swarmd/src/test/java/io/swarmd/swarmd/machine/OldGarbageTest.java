@@ -1,11 +1,11 @@
 package io.swarmd.swarmd.machine;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class OldGarbageTest {
@@ -24,7 +24,7 @@ class OldGarbageTest {
     for (int i = 0; i < GARBAGE; i++) {
       objects[i % KEPT] = new byte[MIB];
     }
-    await().atMost(Duration.ofSeconds(20))
+    await().atMost(PATIENCE)
         .untilAsserted(() -> assertThat(old.getUsage().getUsed()).isLessThan(700L * MIB));
     assertThat(objects[0]).hasSize(MIB);
   }

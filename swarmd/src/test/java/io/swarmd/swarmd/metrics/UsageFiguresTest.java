@@ -1,5 +1,6 @@
 package io.swarmd.swarmd.metrics;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.agent.usage.MeasuredTask;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class UsageFiguresTest {
 
   private static Task.Builder task(String id) {

@@ -1,18 +1,17 @@
 package io.swarmd.agent.docker.engine;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.awaitility.Awaitility.await;
 
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 class EngineInfoTest {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
   @Test
-  @Timeout(60)
+  @Timeout(TEST_SECONDS)
   void nobodyAsksOnceItIsClosed() {
     AtomicInteger asking = new AtomicInteger();
     try (Engine nobody = new Engine("unix:///nonexistent/engine.sock")) {
@@ -21,9 +20,9 @@ class EngineInfoTest {
         work.run();
         asking.decrementAndGet();
       }));
-      await().atMost(TIMEOUT).until(() -> asking.get() > 0);
+      await().atMost(PATIENCE).until(() -> asking.get() > 0);
       inquiry.close();
-      await().atMost(TIMEOUT).until(() -> asking.get() == 0);
+      await().atMost(PATIENCE).until(() -> asking.get() == 0);
     }
   }
 }

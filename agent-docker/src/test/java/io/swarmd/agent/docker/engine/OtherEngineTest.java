@@ -1,5 +1,6 @@
 package io.swarmd.agent.docker.engine;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The server at Docker's address may be another program, or may not support every call. */
-@Timeout(30)
+@Timeout(TEST_SECONDS)
 class OtherEngineTest {
 
   private static final Map<String, String> ANSWERS = Map.of(

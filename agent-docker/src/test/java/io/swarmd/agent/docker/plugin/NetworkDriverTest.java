@@ -1,7 +1,8 @@
 package io.swarmd.agent.docker.plugin;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class NetworkDriverTest {
 
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -1,5 +1,6 @@
 package io.swarmd.agent.docker.plugin;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(60)
+@Timeout(TEST_SECONDS)
 class PluginSocketTest {
 
   private Folder folder;

@@ -7,6 +7,7 @@ import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.NetworkNamespace;
+import io.swarmd.testtools.Waits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -15,7 +16,6 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.Optional;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -90,7 +90,7 @@ class ConnectionsTest {
     while (at.receive(received.clear()) != null) {
       assertThat(received.position()).isOne();
     }
-    Awaitility.await().until(() -> {
+    Waits.await().until(() -> {
       from.send(ByteBuffer.wrap(new byte[] {1}), target);
       return at.receive(received.clear()) != null;
     });

@@ -9,6 +9,7 @@ import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.NamespaceGone;
 import io.swarmd.network.kernel.NetworkNamespace;
+import io.swarmd.testtools.Waits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -25,7 +26,6 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -87,7 +87,7 @@ class NamespacesTest {
       here.change(List.of(), List.of(late));
       assertThat(here.links()).extracting(Link::name).containsExactly("late");
       Link end = new Link("lost", 1500, Optional.empty(), Optional.empty());
-      Awaitility.await().untilAsserted(() ->
+      Waits.await().untilAsserted(() ->
           assertThatThrownBy(() -> here.change(List.of(), List.of(end))).hasMessageContaining("there is no interface lost"));
       try (NetworkNamespace again = namespaces.create("kept")) {
         assertThat(again.path()).isEqualTo(Path.of("/run/netns", namespaces.name("kept")));
@@ -187,7 +187,7 @@ class NamespacesTest {
         each.get();
       }
     }
-    Awaitility.await().untilAsserted(() -> assertThat(placesOfThreads()).containsExactly(own));
+    Waits.await().untilAsserted(() -> assertThat(placesOfThreads()).containsExactly(own));
   }
 
   @Test
@@ -199,7 +199,7 @@ class NamespacesTest {
     for (int i = 0; i < 200; i++) {
       round();
     }
-    Awaitility.await().untilAsserted(() -> {
+    Waits.await().untilAsserted(() -> {
       assertThat(count("/proc/self/fd")).as("open files").isLessThan(files + 20);
       assertThat(count("/proc/self/task")).as("threads").isLessThan(threads + 20);
     });

@@ -18,6 +18,7 @@ import io.swarmd.network.tunnel.PublicKey;
 import io.swarmd.network.tunnel.TunnelDevice;
 import io.swarmd.network.tunnel.TunnelPeer;
 import io.swarmd.testtools.Needs;
+import io.swarmd.testtools.Waits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -29,7 +30,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -129,7 +129,7 @@ class WireGuardGoTest {
         DatagramChannel client = from.network().datagram(new InetSocketAddress("10.0.1." + from.number(), 0))) {
       server.configureBlocking(false);
       ByteBuffer received = ByteBuffer.allocate(MTU);
-      Awaitility.await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20)).until(() -> {
+      Waits.await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20)).until(() -> {
         client.send(ByteBuffer.wrap(new byte[] {1}), address);
         return client.getLocalAddress().equals(server.receive(received.clear()));
       });
@@ -180,7 +180,7 @@ class WireGuardGoTest {
     try (TunnelDevice device = open(one)) {
       before = device.publicKey();
       one.tunnels().change(List.of(up(LINK)), List.of());
-      Awaitility.await().untilAsserted(() -> assertThatThrownBy(device::peers).isInstanceOf(KernelRefusal.class)
+      Waits.await().untilAsserted(() -> assertThatThrownBy(device::peers).isInstanceOf(KernelRefusal.class)
           .hasMessageStartingWith("wireguard-go does not answer, so encrypted networks have no traffic: "));
     }
     try (TunnelDevice device = open(one)) {
@@ -237,7 +237,7 @@ class WireGuardGoTest {
     try (NetworkNamespace later = namespaces.create("later");
         TunnelDevice device = wireGuard.open(later, one.tunnels(), LINK, PORT)) {
       assertThat(device.publicKey()).isNotEqualTo(key);
-      Awaitility.await().until(() -> later.isServed(true, PORT));
+      Waits.await().until(() -> later.isServed(true, PORT));
       assertThat(one.own().isServed(true, PORT)).isFalse();
     }
   }
@@ -261,7 +261,7 @@ class WireGuardGoTest {
       assertThat(WireGuardGoTunnel.isServed(firstName)).isTrue();
       namespaces.kernel.delete(namespaces.name("short"));
     }
-    Awaitility.await().until(() -> !WireGuardGoTunnel.isServed(firstName));
+    Waits.await().until(() -> !WireGuardGoTunnel.isServed(firstName));
   }
 
   @Test
@@ -274,7 +274,7 @@ class WireGuardGoTest {
       assertThat(one.tunnels().links()).isEmpty();
     }
     open(one).close();
-    Awaitility.await().until(() -> one.own().isServed(true, PORT));
+    Waits.await().until(() -> one.own().isServed(true, PORT));
     try (DatagramChannel other = one.own().datagram(new InetSocketAddress("0.0.0.0", PORT + 1))) {
       assertThat(other.isOpen()).isTrue();
       assertThatThrownBy(() -> wireGuard.open(one.own(), one.tunnels(), LINK, PORT + 1))

@@ -1,0 +1,30 @@
+package io.swarmd.testtools;
+
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+
+/** The limits of waits in tests. They only end a test that fails, so they are far longer than a busy machine needs. */
+public final class Waits {
+
+  /** How long a test waits for one condition or one answer. */
+  public static final int PATIENCE_SECONDS = 60;
+
+  /** The same limit as {@link #PATIENCE_SECONDS}. */
+  public static final Duration PATIENCE = Duration.ofSeconds(PATIENCE_SECONDS);
+
+  /** The limit for {@code @Timeout}. A wait that fails ends first, because its message says more. */
+  public static final int TEST_SECONDS = 3 * PATIENCE_SECONDS;
+
+  private Waits() {}
+
+  /** Begins a wait that lasts {@link #PATIENCE} at most. Awaitility's own ends after 10 s. */
+  public static ConditionFactory await() {
+    return Awaitility.await().atMost(PATIENCE);
+  }
+
+  /** Begins a wait whose failure names what did not happen. */
+  public static ConditionFactory await(String what) {
+    return Awaitility.await(what).atMost(PATIENCE);
+  }
+}
