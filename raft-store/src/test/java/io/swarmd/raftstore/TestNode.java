@@ -12,6 +12,7 @@ import io.swarmd.loop.RealEnvironment;
 import io.swarmd.raftstore.sealing.KeyRing;
 import io.swarmd.raftstore.sealing.LiveKeyRing;
 import io.swarmd.raftstore.state.FileTrees;
+import io.swarmd.testtools.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -93,7 +94,7 @@ final class TestNode implements AutoCloseable {
 
   /** Does everything except starting the log, which the store does. */
   TestNode open(int wantedPort) throws IOException {
-    port = wantedPort != 0 ? wantedPort : freePort();
+    port = wantedPort != 0 ? wantedPort : Ports.free();
     connected = true;
     store = new MapStore();
     RaftSettings mine = settings.apply(RaftSettings.of(CLUSTER, nodeId, address(), start)
@@ -103,14 +104,6 @@ final class TestNode implements AutoCloseable {
     raft.services().forEach(builder::addService);
     server = builder.build().start();
     return this;
-  }
-
-  private static int freePort() {
-    try (java.net.ServerSocket socket = new java.net.ServerSocket(0, 1, java.net.InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
   }
 
   private synchronized ManagedChannel channel(String peer, String address) {

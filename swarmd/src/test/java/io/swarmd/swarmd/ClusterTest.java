@@ -28,6 +28,7 @@ import io.swarmd.swarmd.failure.FailureMessage;
 import io.swarmd.swarmd.flags.InvalidOption;
 import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.node.Node;
+import io.swarmd.testtools.Ports;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
@@ -177,7 +178,7 @@ class ClusterTest {
   @Test
   void aStateDirectoryOrPortInUseIsSaid() throws IOException {
     createSwarm();
-    Options sameDirectory = swarm.options("m1", LocalSwarm.freePort());
+    Options sameDirectory = swarm.options("m1", Ports.free());
     assertThatThrownBy(() -> Node.start(sameDirectory)).isInstanceOf(IdentityException.class)
         .hasMessageContaining("is in use by another process");
     int taken = Integer.parseInt(swarm.address("m1").split(":")[1]);
@@ -190,7 +191,7 @@ class ClusterTest {
   @Test
   void aControlSocketInUseIsSaidBeforeAClusterIsFounded() throws IOException {
     createSwarm();
-    Options sameSocket = swarm.options("m1", LocalSwarm.freePort());
+    Options sameSocket = swarm.options("m1", Ports.free());
     sameSocket.stateDirectory = base.resolve("m9");
     assertThatThrownBy(() -> Node.start(sameSocket)).isInstanceOf(IdentityException.class)
         .hasMessageEndingWith("m1.sock is in use by another process");

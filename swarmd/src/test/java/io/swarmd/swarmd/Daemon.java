@@ -3,6 +3,7 @@ package io.swarmd.swarmd;
 import io.grpc.ManagedChannel;
 import io.swarmd.api.ControlGrpc;
 import io.swarmd.identity.transport.ControlSocket;
+import io.swarmd.testtools.Ports;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ final class Daemon implements AutoCloseable {
   Daemon(Path base, String name) throws IOException {
     this.base = base;
     this.name = name;
-    this.port = LocalSwarm.freePort();
+    this.port = Ports.free();
   }
 
   /** The program with these arguments. */

@@ -1,6 +1,5 @@
 package io.swarmd.swarmd;
 
-
 import io.grpc.Channel;
 import io.swarmd.dockerapi.EngineApi;
 import io.swarmd.dockerapi.local.LocalEngine;
@@ -9,6 +8,7 @@ import io.swarmd.swarmd.Main.RunningProgram;
 import io.swarmd.swarmd.flags.DataPath;
 import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.swarmmode.SwarmMode;
+import io.swarmd.testtools.Ports;
 import io.swarmd.testtools.Tools;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,7 +52,7 @@ final class DockerDrivenNode implements AutoCloseable {
   DockerDrivenNode(Path base, String name, String... flags) throws IOException {
     Tools.need("docker");
     directory = base.resolve(name);
-    address = "127.0.0.1:" + LocalSwarm.freePort();
+    address = "127.0.0.1:" + Ports.free();
     arguments = new ArrayList<>(List.of("--executor", "hollow", "--data-path-addr", DataPath.OFF, "--hostname", name,
         "--state-dir", directory.toString(),
         "--listen-control-api", base.resolve(name + ".sock").toString(), "--listen-engine-api", host(),

@@ -9,6 +9,7 @@ import io.swarmd.swarmd.DockerDrivenNode.CommandResult;
 import io.swarmd.swarmd.flags.ClientTrust;
 import io.swarmd.swarmd.flags.InvalidOption;
 import io.swarmd.swarmd.flags.Options;
+import io.swarmd.testtools.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ class DockerOverTlsTest {
   void whoeverHasACertificateOfOurAuthorityIsServed() throws IOException {
     OpensslAuthority foreign = new OpensslAuthority(Files.createDirectory(base.resolve("foreign")));
     foreign.issue("client", "extendedKeyUsage=clientAuth");
-    String host = "tcp://127.0.0.1:" + LocalSwarm.freePort();
+    String host = "tcp://127.0.0.1:" + Ports.free();
     try (DockerDrivenNode node = new DockerDrivenNode(base, "alpha", served(host).toArray(String[]::new)).createSwarm()) {
       assertThat(docker(host, ours, "node", "ls", "--format", "{{.Hostname}}").orFail()).isEqualTo("alpha");
       assertThat(docker(host.replace("127.0.0.1", "localhost"), ours, "version").exitCode()).isZero();

@@ -3,6 +3,7 @@ package io.swarmd.swarmd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.testtools.Needs;
+import io.swarmd.testtools.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -21,7 +22,7 @@ class DockerTriesTest {
   @BeforeEach
   void start() throws IOException {
     base = LocalSwarm.temporaryDirectory();
-    node = new DockerDrivenNode(base, "alpha", "--listen-metrics", "127.0.0.1:" + LocalSwarm.freePort());
+    node = new DockerDrivenNode(base, "alpha", "--listen-metrics", "127.0.0.1:" + Ports.free());
   }
 
   @AfterEach

@@ -15,6 +15,7 @@ import io.swarmd.api.v1.Team;
 import io.swarmd.swarmd.DockerDrivenNode.CommandResult;
 import io.swarmd.swarmd.flags.InvalidOption;
 import io.swarmd.swarmd.flags.Options;
+import io.swarmd.testtools.Ports;
 import io.swarmd.testtools.Tools;
 import java.io.IOException;
 import java.io.InputStream;
@@ -61,7 +62,7 @@ class DockerWithPolicyTest {
       authority.openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", subject,
           "-CA", "ca.pem", "-CAkey", "ca-key.pem", "-keyout", name + "-key.pem", "-out", name + ".pem");
     }
-    port = "tcp://127.0.0.1:" + LocalSwarm.freePort();
+    port = "tcp://127.0.0.1:" + Ports.free();
     List<String> flags = new ArrayList<>(List.of("--listen-engine-api", port, "--tlsverify", "--tlscacert", file("ca.pem"),
         "--tlscert", file("server.pem"), "--tlskey", file("server-key.pem"),
         "--listen-engine-api", "unix://" + base.resolve("view.sock") + ",role=viewer",

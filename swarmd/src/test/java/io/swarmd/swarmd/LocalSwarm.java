@@ -19,10 +19,9 @@ import io.swarmd.identity.transport.ControlSocket;
 import io.swarmd.swarmd.flags.DataPath;
 import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.node.Node;
+import io.swarmd.testtools.Ports;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
@@ -57,7 +56,7 @@ final class LocalSwarm implements AutoCloseable {
 
   /** Starts a node with additional flags. */
   Node start(String name, String... flags) throws IOException {
-    int port = freePort();
+    int port = Ports.free();
     Node node = Node.start(options(name, port, flags));
     nodes.put(name, new Running(node, ControlSocket.channel(socket(name)).build(), port));
     return node;
@@ -140,12 +139,6 @@ final class LocalSwarm implements AutoCloseable {
 
   private Path socket(String name) {
     return base.resolve(name + ".sock");
-  }
-
-  static int freePort() throws IOException {
-    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return probe.getLocalPort();
-    }
   }
 
   /** A short path, because the length of socket names is limited. */

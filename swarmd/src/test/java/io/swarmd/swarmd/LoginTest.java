@@ -36,6 +36,7 @@ import io.swarmd.swarmctl.SwarmctlMain;
 import io.swarmd.swarmctl.command.CommandContext;
 import io.swarmd.swarmctl.connection.Destination;
 import io.swarmd.swarmd.DockerDrivenNode.CommandResult;
+import io.swarmd.testtools.Ports;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -84,7 +85,7 @@ class LoginTest {
     base = LocalSwarm.temporaryDirectory();
     authority = new OpensslAuthority(Files.createDirectory(base.resolve("ca")));
     authority.issue("server", "subjectAltName=IP:127.0.0.1\nextendedKeyUsage=serverAuth");
-    address = "127.0.0.1:" + LocalSwarm.freePort();
+    address = "127.0.0.1:" + Ports.free();
     node = new DockerDrivenNode(base, "alpha", "--listen-engine-api", "tcp://" + address, "--tlsverify", "--tlscacert",
         file("ca.pem"), "--tlscert", file("server.pem"), "--tlskey", file("server-key.pem")).createSwarm();
     provider = new FakeProvider();

@@ -21,6 +21,7 @@ import io.swarmd.swarmd.flags.AllocationOptions;
 import io.swarmd.swarmd.manager.Manager;
 import io.swarmd.swarmd.manager.ManagerSettings;
 import io.swarmd.swarmd.manager.ManagerStart;
+import io.swarmd.testtools.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +48,7 @@ final class LoneManager implements AutoCloseable {
     files.writeRoots(authority.roots());
     files.writeManager(self, new KeyLock(Optional.empty(), 0));
     NodeIdentity identity = new NodeIdentity(self);
-    address = new HostAndPort("127.0.0.1", LocalSwarm.freePort());
+    address = new HostAndPort("127.0.0.1", Ports.free());
     KnownManagers others = new KnownManagers(environment.random(), List.of(), managers -> {});
     ManagerStart start = new ManagerStart(directory, identity, others, false, false);
     manager = Manager.start(environment, Metrics.NONE, new ManagerSettings(directory, identity, start.keys(),

@@ -2,6 +2,7 @@ package io.swarmd.swarmd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.testtools.Ports;
 import io.swarmd.testtools.Tools;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ class PassedSocketTest {
     Process daemon = new ProcessBuilder(command).redirectError(log.toFile()).start();
     try {
       assertThat(docker.answer("GET /info", "")).contains("\"LocalNodeState\":\"inactive\"");
-      assertThat(docker.initSwarm("127.0.0.1:" + LocalSwarm.freePort())).contains(" 200 OK");
+      assertThat(docker.initSwarm("127.0.0.1:" + Ports.free())).contains(" 200 OK");
       daemon.destroy();
       assertThat(daemon.waitFor(1, TimeUnit.MINUTES)).isTrue();
       assertThat(daemon.exitValue()).isZero();

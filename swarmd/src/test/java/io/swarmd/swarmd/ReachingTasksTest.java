@@ -35,6 +35,7 @@ import io.swarmd.api.v1.TerminalSize;
 import io.swarmd.api.v1.ToTask;
 import io.swarmd.api.v1.User;
 import io.swarmd.proto.CallingUser;
+import io.swarmd.testtools.Ports;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -276,7 +277,7 @@ class ReachingTasksTest {
   @Test
   @Order(5)
   void aPortOfTheTaskIsReached() throws Exception {
-    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+    try (ServerSocket server = new ServerSocket(Ports.free(), 1, InetAddress.getLoopbackAddress())) {
       Talk talk = new Talk("m2", taskOn("m3"), OpenConnection.newBuilder().setPort(server.getLocalPort()));
       try (Socket accepted = server.accept()) {
         talk.say("question");

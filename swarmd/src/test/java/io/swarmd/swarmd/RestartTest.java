@@ -13,6 +13,7 @@ import io.swarmd.api.NetworkSpec;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.swarmd.flags.Options;
+import io.swarmd.testtools.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,8 +104,8 @@ class RestartTest {
   @Test
   @Tag("identity-66")
   void aWildcardIsNeverAdvertised() throws IOException {
-    Options options = swarm.options("m9", LocalSwarm.freePort());
-    options.listenRemoteApi = "0.0.0.0:" + LocalSwarm.freePort();
+    Options options = swarm.options("m9", Ports.free());
+    options.listenRemoteApi = "0.0.0.0:" + Ports.free();
     options.advertiseRemoteApi = "";
     try (io.swarmd.swarmd.node.Node wildcard = io.swarmd.swarmd.node.Node.start(options)) {
       Path list = base.resolve("m9").resolve("state.json");

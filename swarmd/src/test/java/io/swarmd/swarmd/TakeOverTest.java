@@ -34,6 +34,7 @@ import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.takeover.TakeOver;
 import io.swarmd.takeover.EngineFiles;
 import io.swarmd.testtools.Needs;
+import io.swarmd.testtools.Ports;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -106,7 +107,7 @@ class TakeOverTest {
 
   private String announced(String... flags) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    Options options = swarm.options("m1", LocalSwarm.freePort(), flags);
+    Options options = swarm.options("m1", Ports.free(), flags);
     TakeOver.announce(options, new PrintStream(out, true, StandardCharsets.UTF_8));
     return out.toString(StandardCharsets.UTF_8);
   }

@@ -20,6 +20,7 @@ import io.swarmd.api.v1.RemovePolicyRequest;
 import io.swarmd.api.v1.Team;
 import io.swarmd.dockerapi.login.FakeProvider;
 import io.swarmd.swarmd.flags.Options;
+import io.swarmd.testtools.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.CookieManager;
@@ -63,7 +64,7 @@ class WebPageOfManagerTest {
   @BeforeEach
   void makeCertificates() throws IOException {
     base = LocalSwarm.temporaryDirectory();
-    port = LocalSwarm.freePort();
+    port = Ports.free();
     authority = new OpensslAuthority(Files.createDirectory(base.resolve("ca")));
     authority.issue("server", "subjectAltName=DNS:localhost,IP:127.0.0.1\nextendedKeyUsage=serverAuth");
   }

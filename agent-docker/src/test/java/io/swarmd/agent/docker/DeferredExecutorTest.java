@@ -10,10 +10,10 @@ import com.sun.net.httpserver.HttpServer;
 import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.agent.hollow.HollowExecutor;
 import io.swarmd.api.Task;
+import io.swarmd.testtools.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,10 +28,8 @@ class DeferredExecutorTest {
   private volatile int port;
 
   @BeforeEach
-  void choosePort() throws IOException {
-    try (ServerSocket free = new ServerSocket(0)) {
-      port = free.getLocalPort();
-    }
+  void choosePort() {
+    port = Ports.free();
   }
 
   private DeferredExecutor start(Optional<TaskExecutor> fallback) {

@@ -1,9 +1,6 @@
 package io.swarmd.faults.cluster;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.swarmd.testtools.Ports;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,15 +11,7 @@ final class Loopback implements Network {
 
   Loopback(int managers) {
     for (int manager = 0; manager < managers; manager++) {
-      ports.add(freePort());
-    }
-  }
-
-  private static int freePort() {
-    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return probe.getLocalPort();
-    } catch (IOException none) {
-      throw new UncheckedIOException(none);
+      ports.add(Ports.free());
     }
   }
 

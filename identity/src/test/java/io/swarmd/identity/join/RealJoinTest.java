@@ -37,9 +37,9 @@ import io.swarmd.identity.transport.ControlSocket;
 import io.swarmd.identity.transport.RemoteApi;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.RealEnvironment;
+import io.swarmd.testtools.Ports;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -176,10 +176,7 @@ class RealJoinTest {
 
   @Test
   void anAddressWhereNobodyListensIsNamed() throws Exception {
-    int port;
-    try (ServerSocket socket = new ServerSocket(0)) {
-      port = socket.getLocalPort();
-    }
+    int port = Ports.free();
     CompletableFuture<?> download = new RootDownload(environment, loop, GrpcAuthority.unverified(managersAt(port)))
         .fetch(Optional.empty(), new Retries(1, Duration.ZERO));
     assertThatThrownBy(() -> download.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).cause()
