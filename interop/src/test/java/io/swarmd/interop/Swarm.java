@@ -21,11 +21,11 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.testtools.CallDeadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -39,7 +39,7 @@ public record Swarm(Channel channel) {
   private static final int CALL_SECONDS = 20;
 
   public ControlGrpc.ControlBlockingStub api() {
-    return ControlGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    return ControlGrpc.newBlockingStub(channel).withInterceptors(new CallDeadline(CALL_SECONDS));
   }
 
   public Swarmctl swarmctl() {

@@ -29,10 +29,10 @@ import io.swarmd.identity.certificate.RootCertificates;
 import io.swarmd.identity.file.CertificateFiles;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.NodeChannels;
+import io.swarmd.testtools.CallDeadline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -90,7 +90,7 @@ class AttachmentTest {
   }
 
   private static ResourceAllocatorGrpc.ResourceAllocatorBlockingStub allocator(Channel through) {
-    return ResourceAllocatorGrpc.newBlockingStub(through).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    return ResourceAllocatorGrpc.newBlockingStub(through).withInterceptors(new CallDeadline(CALL_SECONDS));
   }
 
   private static String attach(Channel through, String network, String... addresses) {

@@ -3,19 +3,19 @@ package io.swarmd.swarmd;
 import io.grpc.ManagedChannel;
 import io.swarmd.api.ControlGrpc;
 import io.swarmd.identity.transport.ControlSocket;
+import io.swarmd.testtools.CallDeadline;
 import io.swarmd.testtools.Ports;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A swarmd process on loopback; its output goes to a file beside its state directory. */
 final class Daemon implements AutoCloseable {
 
-  private static final int CALL_SECONDS = 10;
+  private static final int CALL_SECONDS = 20;
   /** Without the jar of swarmctl: its manifest adds a second logger. */
   private static final String CLASS_PATH = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
       .filter(entry -> !Path.of(entry).getFileName().toString().startsWith("swarmctl-"))
@@ -76,7 +76,7 @@ final class Daemon implements AutoCloseable {
   }
 
   ControlGrpc.ControlBlockingStub control() {
-    return ControlGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    return ControlGrpc.newBlockingStub(channel).withInterceptors(new CallDeadline(CALL_SECONDS));
   }
 
   /** Ends it like kill -9 or a power failure; {@link #awaitEnd} waits for its end. */

@@ -19,6 +19,7 @@ import io.swarmd.identity.transport.ControlSocket;
 import io.swarmd.swarmd.flags.DataPath;
 import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.node.Node;
+import io.swarmd.testtools.CallDeadline;
 import io.swarmd.testtools.Ports;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 
 /** Nodes of one swarm in this process, each as {@code bin/swarmd} would run it, on loopback. */
@@ -106,7 +106,7 @@ final class LocalSwarm implements AutoCloseable {
 
   /** A manager's control API, as swarmctl uses it. */
   ControlGrpc.ControlBlockingStub control(String name) {
-    return ControlGrpc.newBlockingStub(channel(name)).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    return ControlGrpc.newBlockingStub(channel(name)).withInterceptors(new CallDeadline(CALL_SECONDS));
   }
 
   Cluster cluster(String manager) {

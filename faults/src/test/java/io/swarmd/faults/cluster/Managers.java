@@ -9,6 +9,7 @@ import io.swarmd.api.ListClustersRequest;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.RaftMemberStatus;
 import io.swarmd.api.v1.DescribeReplicaResponse;
+import io.swarmd.testtools.CallDeadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -108,7 +108,7 @@ public final class Managers implements AutoCloseable {
   }
 
   public static ControlGrpc.ControlBlockingStub control(ManagerProcess manager) {
-    return ControlGrpc.newBlockingStub(manager.channel()).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+    return ControlGrpc.newBlockingStub(manager.channel()).withInterceptors(new CallDeadline(CALL_SECONDS));
   }
 
   /** How many managers the leader can reach, as reported by this manager. */
