@@ -178,6 +178,10 @@ public final class FakeManager implements AutoCloseable {
     @Override
     public void watch(WatchRequest request, StreamObserver<WatchMessage> client) {
       synchronized (FakeManager.this) {
+        if (away) { // the caller got its channel just before
+          client.onError(Status.UNAVAILABLE.withDescription("it stops").asRuntimeException());
+          return;
+        }
         client.onNext(WatchMessage.getDefaultInstance());
         past.stream().skip(request.getResumeFrom().getIndex()).forEach(client::onNext);
         ((ServerCallStreamObserver<WatchMessage>) client).setOnCancelHandler(() -> {

@@ -58,12 +58,8 @@ final class TestClient {
     return new Events(client.send(request("/api/live?after=" + after).build(), BodyHandlers.ofInputStream()).body());
   }
 
-  /**
-   * A server-sent event.
-   *
-   * @param id the last id that the stream sent so far
-   */
-  record Event(String kind, String id, JsonNode data) {}
+  /** A server-sent event. */
+  record Event(String kind, JsonNode data) {}
 
   /** A stream of events; reading blocks until the next one. */
   static final class Events implements AutoCloseable {
@@ -71,6 +67,7 @@ final class TestClient {
     private final InputStream stream;
     private final Scanner lines;
     private String id = "";
+    private boolean lastHadId;
 
     Events(InputStream stream) {
       this.stream = stream;
@@ -80,16 +77,28 @@ final class TestClient {
     Event next() throws IOException {
       String kind = "";
       JsonNode data = null;
+      lastHadId = false;
       for (String field : lines.next().lines().toList()) {
         String value = field.substring(field.indexOf(": ") + 2);
         switch (field.substring(0, field.indexOf(':'))) {
-          case "id" -> id = value;
+          case "id" -> {
+            id = value;
+            lastHadId = true;
+          }
           case "event" -> kind = value;
           case "data" -> data = JSON.readTree(value);
           default -> throw new AssertionError(field);
         }
       }
-      return new Event(kind, id, data);
+      return new Event(kind, data);
+    }
+
+    /** Returns a position after all events read so far. Of the events that are sent together, only the last has an id. */
+    String position() throws IOException {
+      while (!lastHadId) {
+        next();
+      }
+      return id;
     }
 
     /** Returns the next event that contains this table. */

@@ -175,7 +175,8 @@ class WebPageTest {
   void reconnectingBrowserGetsMissedChanges() throws Exception {
     String position;
     try (Events events = visitor.follow(""); Events other = visitor.follow("")) {
-      position = until(events, "t1").id();
+      until(events, "t1");
+      position = events.position();
       events.close();
       manager.put(TestObjects.task("t2", web, 2, "m2", TaskState.RUNNING));
       until(other, "t2");
@@ -210,6 +211,7 @@ class WebPageTest {
   void manyChangesAreSentTogether() throws Exception {
     try (Events events = visitor.follow("")) {
       until(events, "t1");
+      long began = System.nanoTime();
       for (int number = 0; number < 2000; number++) {
         manager.put(TestObjects.task("burst" + number, web, number, "m1", TaskState.RUNNING));
       }
@@ -217,7 +219,8 @@ class WebPageTest {
       for (Event event = events.next("tasks"); !event.data().path("tasks").has("burst1999"); event = events.next("tasks")) {
         messages++;
       }
-      assertThat(messages).isLessThan(100);
+      long intervals = Duration.ofNanos(System.nanoTime() - began).toMillis() / 100;
+      assertThat((long) messages).as("one message in 100 ms").isLessThanOrEqualTo(intervals + 2);
     }
   }
 
