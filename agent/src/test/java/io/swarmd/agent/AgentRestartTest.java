@@ -86,6 +86,8 @@ class AgentRestartTest {
     Task task = TestTasks.command("a", "sh", "-c", "echo begun; exec sleep 300");
     Life first = new Life(FakeDispatcher.Mood.ANSWERS, task);
     int pid = first.await(TaskState.RUNNING).getContainer().getPid();
+    // A task counts as running before its command has done anything.
+    await().ignoreExceptions().until(() -> Files.size(directory.resolve("processes/a/stdout.log")) > 0);
     first.die();
     assertThat(lives(pid)).isTrue();
     Life second = new Life(FakeDispatcher.Mood.HANGS);

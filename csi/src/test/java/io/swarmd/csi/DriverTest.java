@@ -144,6 +144,8 @@ class DriverTest {
     store.hang("CreateVolume");
     try (FolderDriver running = start(FolderDriver.Settings.of("n1"));
         Driver driver = Driver.at(socket, Duration.ofSeconds(1))) {
+      // The limit also holds for the first questions, which may take longer on a busy machine.
+      await().ignoreExceptions().untilAsserted(() -> driver.abilities().join());
       Status status = failure(driver.call(ControllerGrpc.getCreateVolumeMethod(), DATA));
 
       assertThat(status.getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);

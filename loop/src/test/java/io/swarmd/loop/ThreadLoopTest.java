@@ -69,11 +69,14 @@ class ThreadLoopTest {
   @Test
   void timersRunInTheOrderOfTheirTimeAndThoseOfOneTimeAsTheyWereMade() {
     List<String> seen = new ArrayList<>();
+    // Java links a lambda at its first use. On a busy machine that could take longer than the timers lie apart.
+    Runnable first = () -> seen.add("first");
+    Runnable second = () -> seen.add("second");
     loop.execute(() -> {
-      loop.schedule(Duration.ofMillis(900), () -> done.complete(null));
-      loop.schedule(Duration.ofMillis(600), () -> seen.add("second"));
-      loop.schedule(Duration.ofMillis(300), () -> seen.add("first"));
       loop.schedule(Duration.ofSeconds(Long.MAX_VALUE / 1_000_000_000), () -> seen.add("never"));
+      loop.schedule(Duration.ofMillis(900), () -> done.complete(null));
+      loop.schedule(Duration.ofMillis(600), second);
+      loop.schedule(Duration.ofMillis(300), first);
     });
     done.join();
     assertThat(seen).containsExactly("first", "second");

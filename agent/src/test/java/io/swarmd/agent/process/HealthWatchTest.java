@@ -2,6 +2,7 @@ package io.swarmd.agent.process;
 
 import static io.swarmd.agent.TestTasks.command;
 import static io.swarmd.agent.TestTasks.with;
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -66,9 +67,13 @@ class HealthWatchTest {
 
   /** A task that sleeps and is probed ten times a second. */
   private static Task task(String check, int retries) {
+    return task(check, retries, Duration.newBuilder().setSeconds(PATIENCE_SECONDS).build());
+  }
+
+  private static Task task(String check, int retries, Duration timeout) {
     ContainerSpec container = ContainerSpec.newBuilder().setImage("host").addCommand("sleep").addArgs("60")
         .setHealthcheck(HealthConfig.newBuilder().addTest("CMD-SHELL").addTest(check)
-            .setInterval(millis(100)).setTimeout(millis(900)).setRetries(retries)).build();
+            .setInterval(millis(100)).setTimeout(timeout).setRetries(retries)).build();
     return with(command("a", "unused"), container);
   }
 
@@ -117,7 +122,7 @@ class HealthWatchTest {
 
   @Test
   void aProbeThatHangsIsEndedAndHasFailed() {
-    TaskController controller = prepared(task("sleep 64.25", 1));
+    TaskController controller = prepared(task("sleep 64.25", 1, millis(900)));
     assertThatThrownBy(() -> controller.start().join()).rootCause()
         .hasMessageEndingWith("the last one: exceeded timeout (900 ms)");
     await().until(() -> ProcessHandle.allProcesses().noneMatch(process ->

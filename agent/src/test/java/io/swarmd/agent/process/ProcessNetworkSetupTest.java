@@ -25,11 +25,11 @@ import io.swarmd.testtools.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,7 +51,7 @@ class ProcessNetworkSetupTest {
   private record OneNamespace(Path file, List<String> opened) implements TaskNetworks {
 
     OneNamespace(Path file) {
-      this(file, new ArrayList<>());
+      this(file, new CopyOnWriteArrayList<>());
     }
 
     @Override

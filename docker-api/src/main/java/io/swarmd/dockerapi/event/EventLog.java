@@ -50,6 +50,7 @@ public final class EventLog implements AutoCloseable {
   record Part(List<ClusterEvent> events, long next) {}
 
   private final Managers managers;
+  private final long patienceMillis;
   private final Context.CancellableContext watching = Context.ROOT.withCancellation();
   private final Deque<ClusterEvent> events = new ArrayDeque<>();
   /** How many events were dropped. */
@@ -59,12 +60,18 @@ public final class EventLog implements AutoCloseable {
   private long tries;
   private int catchingUp;
 
-  private EventLog(Managers managers) {
+  private EventLog(Managers managers, long patienceMillis) {
     this.managers = managers;
+    this.patienceMillis = patienceMillis;
   }
 
   public static EventLog start(Managers managers) {
-    EventLog log = new EventLog(managers);
+    return start(managers, PATIENCE_MILLIS);
+  }
+
+  /** @param patienceMillis how long {@link #catchUp} waits at most */
+  static EventLog start(Managers managers, long patienceMillis) {
+    EventLog log = new EventLog(managers, patienceMillis);
     Thread.ofVirtual().name("cluster-events").start(log.watching.wrap(log::watch));
     Thread.ofVirtual().name("manager-events").start(log.watching.wrap(log::poll));
     return log;
@@ -121,11 +128,11 @@ public final class EventLog implements AutoCloseable {
   public synchronized void catchUp() {
     // An attempt that is under way may have started before there was a manager, but the next one has not.
     long enough = tries + 2;
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMillis);
     catchingUp++;
     notifyAll();
     try {
-      for (long left = PATIENCE_MILLIS; !following && tries < enough && left > 0;
+      for (long left = patienceMillis; !following && tries < enough && left > 0;
           left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime())) {
         wait(left);
       }

@@ -1,5 +1,6 @@
 package io.swarmd.dockerapi.event;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static io.swarmd.testtools.Waits.await;
@@ -25,6 +26,7 @@ import io.swarmd.dockerapi.http.Failure;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -79,7 +81,7 @@ class EventLogTest {
         throw new Failure(503, "no manager");
       }
       return channel;
-    }));
+    }), TimeUnit.DAYS.toMillis(1));
   }
 
   @AfterEach
@@ -111,9 +113,7 @@ class EventLogTest {
 
   @Test
   void workerDoesNotWaitForEvents() {
-    long before = System.nanoTime();
-    log.catchUp();
-    assertThat(System.nanoTime() - before).isLessThan(TimeUnit.SECONDS.toNanos(4));
+    assertThat(CompletableFuture.runAsync(log::catchUp, Thread::startVirtualThread)).succeedsWithin(PATIENCE);
   }
 
   @Test

@@ -21,6 +21,8 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +34,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(TEST_SECONDS)
 class HostileClientsTest {
 
-  private static final Limits LIMITS = new Limits(40, Duration.ofSeconds(1), Duration.ofSeconds(1));
+  private static final int CONNECTIONS = 40;
+  private static final Duration SHORT = Duration.ofMillis(200);
   private static final String POST = "POST /things HTTP/1.1\r\nHost: any\r\nContent-Type: application/json\r\n";
 
   private final AtomicInteger changes = new AtomicInteger();
@@ -43,6 +46,16 @@ class HostileClientsTest {
   @BeforeEach
   void start() throws IOException {
     directory = Files.createTempDirectory("api");
+    serve(PATIENCE, PATIENCE);
+  }
+
+  /** Only tests of timeouts have short ones: on a busy machine they also cut off clients that do nothing wrong. */
+  private void restart(Duration request, Duration stalled) throws IOException {
+    endpoint.close();
+    serve(request, stalled);
+  }
+
+  private void serve(Duration request, Duration stalled) throws IOException {
     Routes routes = new Routes()
         .get("/things", call -> new Reply.Text(200, "things", Map.of()))
         .post("/things", call -> {
@@ -60,7 +73,7 @@ class HostileClientsTest {
           }
         }));
     endpoint = HttpEndpoint.start("the test", List.of(new HttpEndpoint.Listener.Unix(socket(), Optional.empty())), routes,
-        Map.of(), LIMITS);
+        Map.of(), new Limits(CONNECTIONS, request, stalled));
   }
 
   @AfterEach
@@ -85,6 +98,11 @@ class HostileClientsTest {
     }
   }
 
+  /** A server with short timeouts rightly cuts off a client that the machine has held up. That client connects again. */
+  private static void whenInTime(ThrowingRunnable client) {
+    await().atMost(PATIENCE).pollDelay(Duration.ZERO).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(client);
+  }
+
   private void othersAreServed() throws IOException {
     assertThat(new UnixRequest(socket()).ask("GET /things")).startsWith("HTTP/1.1 200").endsWith("things");
   }
@@ -95,16 +113,19 @@ class HostileClientsTest {
     }
   }
 
-  /** Sends byte by byte until the server closes the connection. */
-  private static void dribble(SocketChannel client, String text) {
-    await().atMost(PATIENCE).pollInterval(Duration.ofMillis(20)).until(() -> {
-      try {
-        write(client, text);
-        return false;
-      } catch (IOException refused) {
-        return true;
-      }
-    });
+  /** Sends the beginning, then byte by byte until the server closes the connection. */
+  private void dribble(String beginning, String text) throws IOException {
+    try (SocketChannel client = connect()) {
+      AtomicReference<String> next = new AtomicReference<>(beginning);
+      await().atMost(PATIENCE).pollInterval(Duration.ofMillis(20)).until(() -> {
+        try {
+          write(client, next.getAndSet(text));
+          return false;
+        } catch (IOException refused) {
+          return true;
+        }
+      });
+    }
   }
 
   private static String heard(SocketChannel client) throws IOException {
@@ -113,42 +134,42 @@ class HostileClientsTest {
 
   @Test
   void silentClientIsDisconnected() throws IOException {
-    try (SocketChannel silent = connect(); SocketChannel stuck = connect(); SocketChannel asked = connect()) {
-      write(stuck, "GET /th");
-      write(asked, "GET /things HTTP/1.1\r\nHost: any\r\n\r\n");
-      assertThat(heard(silent)).isEmpty();
-      assertThat(heard(stuck)).doesNotContain("200 OK");
-      assertThat(heard(asked)).startsWith("HTTP/1.1 200").endsWith("things");
-    }
+    restart(SHORT, SHORT);
+    whenInTime(() -> {
+      try (SocketChannel silent = connect(); SocketChannel stuck = connect(); SocketChannel asked = connect()) {
+        write(stuck, "GET /th");
+        write(asked, "GET /things HTTP/1.1\r\nHost: any\r\n\r\n");
+        assertThat(heard(silent)).isEmpty();
+        assertThat(heard(stuck)).doesNotContain("200 OK");
+        assertThat(heard(asked)).startsWith("HTTP/1.1 200").endsWith("things");
+      }
+    });
   }
 
   @Test
   void slowlySendingClientIsDisconnected() throws IOException {
-    try (SocketChannel client = connect()) {
-      write(client, "GET /things HTTP/1.1\r\nHost: any\r\nX-Long: ");
-      dribble(client, "x");
-    }
-    try (SocketChannel client = connect()) {
-      write(client, POST + "Content-Length: 1000000\r\n\r\n\"");
-      dribble(client, "x");
-    }
-    try (SocketChannel client = connect()) {
-      write(client, POST + "Transfer-Encoding: chunked\r\n\r\n");
-      dribble(client, "1\r\n1\r\n");
-    }
+    restart(SHORT, SHORT);
+    dribble("GET /things HTTP/1.1\r\nHost: any\r\nX-Long: ", "x");
+    dribble(POST + "Content-Length: 1000000\r\n\r\n\"", "x");
+    dribble(POST + "Transfer-Encoding: chunked\r\n\r\n", "1\r\n1\r\n");
     assertThat(changes).hasValue(0);
-    othersAreServed();
+    whenInTime(this::othersAreServed);
   }
 
   @Test
   void incompleteBodyGetsAnError() throws IOException {
-    try (SocketChannel stopped = connect(); SocketChannel cut = connect()) {
-      write(stopped, POST + "Content-Length: 10\r\n\r\n{");
+    try (SocketChannel cut = connect()) {
       write(cut, POST + "Content-Length: 10\r\n\r\n{");
       cut.shutdownOutput();
-      assertThat(heard(stopped)).startsWith("HTTP/1.1 408").contains("takes too long");
       assertThat(heard(cut)).startsWith("HTTP/1.1 400");
     }
+    restart(SHORT, SHORT);
+    whenInTime(() -> {
+      try (SocketChannel stopped = connect()) {
+        write(stopped, POST + "Content-Length: 10\r\n\r\n{");
+        assertThat(heard(stopped)).startsWith("HTTP/1.1 408").contains("takes too long");
+      }
+    });
     assertThat(changes).hasValue(0);
   }
 
@@ -236,6 +257,7 @@ class HostileClientsTest {
 
   @Test
   void clientThatReadsNothingIsDisconnected() throws Exception {
+    restart(PATIENCE.multipliedBy(2), SHORT);
     try (SocketChannel client = connect()) {
       write(client, "GET /endless HTTP/1.1\r\nHost: any\r\n\r\n");
       assertThat(givenUp.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
@@ -244,12 +266,13 @@ class HostileClientsTest {
 
   @Test
   void newClientsWaitAtTheConnectionLimit() throws IOException {
+    restart(SHORT, SHORT);
     for (int round = 0; round < 2; round++) {
       List<SocketChannel> crowd = new ArrayList<>();
-      for (int number = 0; number < 3 * LIMITS.connections(); number++) {
+      for (int number = 0; number < 3 * CONNECTIONS; number++) {
         crowd.add(connect());
       }
-      await().atMost(PATIENCE).ignoreExceptions().untilAsserted(this::othersAreServed);
+      whenInTime(this::othersAreServed);
       for (SocketChannel client : crowd) {
         client.close();
       }

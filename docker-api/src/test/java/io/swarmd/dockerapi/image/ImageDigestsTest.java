@@ -1,5 +1,6 @@
 package io.swarmd.dockerapi.image;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -67,7 +68,7 @@ class ImageDigestsTest {
   private final List<String> asked = new CopyOnWriteArrayList<>();
   private final CountDownLatch answers = new CountDownLatch(1);
   private final BuiltImages built = new BuiltImages();
-  private boolean isSilent;
+  private volatile boolean isSilent;
   private Path directory;
   private Server server;
   private ManagedChannel channel;
@@ -147,9 +148,14 @@ class ImageDigestsTest {
           json.putObject("Descriptor").put("digest", digest);
           return Reply.ok(json);
         }), Map.of("Api-Version", "1.51"));
+    serve(PATIENCE);
+  }
+
+  /** @param patience how long a registry may take to answer */
+  private void serve(Duration patience) throws IOException {
     Routes routes = new Routes();
     new ImageDigests(new Manager(channel), new Managers(() -> channel), LocalEngine.at("unix://" + directory.resolve("engine")),
-        built, Duration.ofMillis(200)).routes(routes);
+        built, patience).routes(routes);
     api = HttpEndpoint.start(at("s"), routes, Map.of());
   }
 
@@ -252,6 +258,8 @@ class ImageDigestsTest {
   @Test
   @Tag("images-between-nodes-12")
   void aSilentRegistryIsNotWaitedForIfANodeHasTheImage() throws IOException {
+    api.close();
+    serve(Duration.ofMillis(200));
     isSilent = true;
     onNode("/nginx:1", "sha256:old", true);
     assertThat(find("nginx:1")).contains("sha256:old");

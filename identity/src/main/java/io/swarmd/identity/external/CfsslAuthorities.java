@@ -57,17 +57,22 @@ public final class CfsslAuthorities implements ExternalAuthorities, AutoCloseabl
   /** The timeout per URL, from the host's look-up to the last byte of the response. */
   static final Duration PATIENCE = Duration.ofSeconds(5);
 
+  /** How long a server may take to refuse this node's certificate after the handshake. */
+  private static final Duration SECOND_THOUGHTS = Duration.ofMillis(500);
+
   private final NodeIdentity identity;
   private final Duration patience;
+  private final Duration secondThoughts;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
   public CfsslAuthorities(NodeIdentity identity) {
-    this(identity, PATIENCE);
+    this(identity, PATIENCE, SECOND_THOUGHTS);
   }
 
-  CfsslAuthorities(NodeIdentity identity, Duration patience) {
+  CfsslAuthorities(NodeIdentity identity, Duration patience, Duration secondThoughts) {
     this.identity = identity;
     this.patience = patience;
+    this.secondThoughts = secondThoughts;
   }
 
   private interface Attempt<T> {
@@ -78,7 +83,7 @@ public final class CfsslAuthorities implements ExternalAuthorities, AutoCloseabl
   @Override
   public CompletableFuture<Void> reach(List<String> urls, RootCertificates root) {
     return inOrder(urls, "", url -> {
-      new Handshake(url, identity.contextTrusting(root)).run();
+      new Handshake(url, identity.contextTrusting(root), secondThoughts).run();
       return null;
     });
   }
@@ -160,9 +165,8 @@ public final class CfsslAuthorities implements ExternalAuthorities, AutoCloseabl
   }
 
   /** Checks whether a server and this node trust each other, without sending a request. */
-  private record Handshake(AuthorityUrl url, SSLContext tls) {
+  private record Handshake(AuthorityUrl url, SSLContext tls, Duration secondThoughts) {
 
-    private static final Duration SECOND_THOUGHTS = Duration.ofMillis(500);
     private static final int TRIES = 5;
 
     static SSLParameters parameters() {
@@ -192,7 +196,7 @@ public final class CfsslAuthorities implements ExternalAuthorities, AutoCloseabl
       }
     }
 
-    private static void run(SSLSocket socket) throws IOException {
+    private void run(SSLSocket socket) throws IOException {
       SSLParameters parameters = parameters();
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       socket.setSSLParameters(parameters);
@@ -201,8 +205,8 @@ public final class CfsslAuthorities implements ExternalAuthorities, AutoCloseabl
     }
 
     /** With TLS 1.3 a client completes the handshake before it learns that its certificate was refused. */
-    private static void readRefusal(SSLSocket socket) throws IOException {
-      socket.setSoTimeout((int) SECOND_THOUGHTS.toMillis());
+    private void readRefusal(SSLSocket socket) throws IOException {
+      socket.setSoTimeout((int) secondThoughts.toMillis());
       try {
         if (socket.getInputStream().read() < 0) {
           throw new IOException("the server closed the connection");

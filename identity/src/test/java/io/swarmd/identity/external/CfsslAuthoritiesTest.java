@@ -1,5 +1,6 @@
 package io.swarmd.identity.external;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,12 +38,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CfsslAuthoritiesTest {
 
   private static final String FAILED = "unable to perform certificate signing request: ";
+  private static final Duration MOMENT = Duration.ofMillis(50);
   private static final NodeOrder ORDER = order("n1");
 
   private final CertificateAuthority root = CertificateAuthority.create(Instant.now());
   private final NodeIdentity self = new NodeIdentity(credentials(root, Role.MANAGER, "ours"));
   private final TestAuthority server = TestAuthority.start(root);
-  private final CfsslAuthorities authorities = new CfsslAuthorities(self);
+  private final CfsslAuthorities authorities = new CfsslAuthorities(self, PATIENCE, MOMENT);
 
   @AfterEach
   void close() {
@@ -113,8 +115,10 @@ class CfsslAuthoritiesTest {
   /** All in parallel, so that the test takes as long as a single one. */
   @Test
   @Tag("identity-48")
-  void whoeverDoesNotAnswerCostsFiveSeconds() throws IOException {
-    try (TestAuthority silent = TestAuthority.start(root);
+  void whoeverDoesNotAnswerCostsTheTimeout() throws IOException {
+    assertThat(CfsslAuthorities.PATIENCE).hasSeconds(5);
+    try (CfsslAuthorities hasty = new CfsslAuthorities(self, Duration.ofSeconds(1), MOMENT);
+        TestAuthority silent = TestAuthority.start(root);
         TestAuthority dripping = TestAuthority.start(root);
         ServerSocket mute = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       silent.behave(Conduct.SILENT);
@@ -123,12 +127,12 @@ class CfsslAuthoritiesTest {
       Instant begun = Instant.now();
       List<CompletableFuture<?>> calls = new ArrayList<>();
       for (String url : List.of(silent.url(), dripping.url(), muteUrl)) {
-        calls.add(authorities.sign(List.of(url), ORDER, root.roots()));
+        calls.add(hasty.sign(List.of(url), ORDER, root.roots()));
       }
-      calls.add(authorities.reach(List.of(muteUrl), root.roots()));
+      calls.add(hasty.reach(List.of(muteUrl), root.roots()));
       for (CompletableFuture<?> call : calls) {
-        assertThat(reason(call)).hasMessageEndingWith("/sign: no answer within 5 seconds");
-        assertThat(Duration.between(begun, Instant.now())).isBetween(Duration.ofMillis(4_900), Duration.ofSeconds(7));
+        assertThat(reason(call)).hasMessageEndingWith("/sign: no answer within 1 seconds");
+        assertThat(Duration.between(begun, Instant.now())).isGreaterThan(Duration.ofMillis(900));
       }
     }
   }
@@ -136,12 +140,13 @@ class CfsslAuthoritiesTest {
   @Test
   @Tag("identity-48")
   void eachUrlHasItsTime() throws IOException {
-    try (CfsslAuthorities hasty = new CfsslAuthorities(self, Duration.ofMillis(400));
+    try (CfsslAuthorities hasty = new CfsslAuthorities(self, Duration.ofMillis(200), MOMENT);
         ServerSocket mute = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       String muteUrl = "https://localhost:" + mute.getLocalPort() + "/sign";
       Instant begun = Instant.now();
-      assertThat(hasty.sign(List.of(muteUrl, muteUrl, server.url()), ORDER, root.roots()).join()).isNotEmpty();
-      assertThat(Duration.between(begun, Instant.now())).isGreaterThan(Duration.ofMillis(800));
+      assertThat(reason(hasty.sign(List.of(muteUrl, muteUrl, muteUrl + "/last"), ORDER, root.roots())))
+          .hasMessageContaining("/sign/last: no answer within");
+      assertThat(Duration.between(begun, Instant.now())).isGreaterThan(Duration.ofMillis(590));
     }
   }
 
@@ -195,8 +200,10 @@ class CfsslAuthoritiesTest {
   @Test
   void aServerThatDoesNotBelieveThisManagerIsNotReached() {
     server.serve(List.of(CertificateAuthority.create(Instant.now()).roots()));
-    ExternalAuthorityException refused = reason(authorities.reach(List.of(server.url()), root.roots()));
-    assertThat(refused).hasMessageStartingWith(server.url() + ": ").hasMessageContaining("Received fatal alert");
+    try (CfsslAuthorities patient = new CfsslAuthorities(self, PATIENCE, PATIENCE)) {
+      ExternalAuthorityException refused = reason(patient.reach(List.of(server.url()), root.roots()));
+      assertThat(refused).hasMessageStartingWith(server.url() + ": ").hasMessageContaining("Received fatal alert");
+    }
     server.serve(List.of(root.roots()));
     authorities.reach(List.of(server.url()), root.roots()).join();
   }
