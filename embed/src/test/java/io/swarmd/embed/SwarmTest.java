@@ -37,12 +37,16 @@ class SwarmTest {
   }
 
   @Test
-  void aDirectoryKeepsTheSwarmForTheNextStart() {
+  void aDirectoryKeepsTheSwarmForTheNextStart() throws Exception {
     SwarmBuilder builder = Swarm.builder().managers(3).workers(1).directory(directory);
     String id;
     try (Swarm swarm = builder.start()) {
       new Services(swarm, "report").create(3);
       id = swarm.node("worker-1").id();
+    }
+    for (String manager : List.of("manager-1", "manager-2", "manager-3")) {
+      assertThat(Integer.parseInt(Files.readString(directory.resolve(manager + ".port")).strip()))
+          .as("Linux gives ports from 32768 on to any client while %s is stopped", manager).isLessThan(32_768);
     }
     try (Swarm swarm = builder.start()) {
       await().untilAsserted(() -> assertThat(new Services(swarm, "report").running()).hasSize(3));

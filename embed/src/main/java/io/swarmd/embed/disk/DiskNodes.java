@@ -17,8 +17,6 @@ import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.node.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -154,10 +152,9 @@ public final class DiskNodes implements NodeStarter {
         if (Files.exists(file)) {
           return Integer.parseInt(Files.readString(file).strip());
         }
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-          Files.writeString(file, free.getLocalPort() + "\n");
-          return free.getLocalPort();
-        }
+        int port = ManagerPorts.choose();
+        Files.writeString(file, port + "\n");
+        return port;
       } catch (NumberFormatException damaged) {
         throw new IllegalStateException(file + " holds no port: write the manager's there, as the log of its last run has it",
             damaged);
