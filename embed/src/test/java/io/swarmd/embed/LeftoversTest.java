@@ -32,7 +32,9 @@ class LeftoversTest {
     Set<String> present = new TreeSet<>();
     Thread.getAllStackTraces().keySet().forEach(thread -> present.add("thread " + thread.getName()));
     try (Stream<Path> files = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
-      files.map(Path::toString).filter(file -> file.contains("swarm-" + ProcessHandle.current().pid())).forEach(present::add);
+      // Other test processes use the folder too, and their pid may begin with this one.
+      String own = "swarm-" + ProcessHandle.current().pid() + "-";
+      files.filter(file -> file.getFileName().toString().startsWith(own)).map(Path::toString).forEach(present::add);
     }
     ManagementFactory.getPlatformMBeanServer().queryNames(null, null).forEach(bean -> present.add("bean " + bean));
     System.getProperties().stringPropertyNames().forEach(name -> present.add("property " + name));

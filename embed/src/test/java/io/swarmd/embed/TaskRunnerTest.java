@@ -36,6 +36,8 @@ class TaskRunnerTest {
           .withSecrets(List.of(new ContainerSpecSecret().withSecretId(secret).withSecretName("password")
               .withFile(new ContainerSpecFile().withName("password").withUid("0").withGid("0").withMode(292L)))));
       await().untilAsserted(() -> assertThat(report.running()).hasSize(1));
+      // A task counts as running once its thread is started.
+      await().until(() -> !seen.isEmpty());
       assertThat(seen).containsExactly("manager-1 report:1 [--all] {REGION=north, EMPTY=} xyzzy");
     }
   }
@@ -96,13 +98,16 @@ class TaskRunnerTest {
 
   @Test
   void itsLinesAreTheServicesLog() throws Exception {
+    CountDownLatch written = new CountDownLatch(1);
     TaskRunner runner = task -> {
       task.log("printing");
+      written.countDown();
       new CountDownLatch(1).await();
     };
     try (Swarm swarm = Swarm.builder().runner(runner).start()) {
       Services report = new Services(swarm, "report").create(1);
       await().untilAsserted(() -> assertThat(report.running()).hasSize(1));
+      await().until(() -> written.getCount() == 0);
       Queue<String> lines = new ConcurrentLinkedQueue<>();
       swarm.docker().logServiceCmd("report").withStdout(true).withStderr(true).exec(new ResultCallback.Adapter<Frame>() {
         @Override
