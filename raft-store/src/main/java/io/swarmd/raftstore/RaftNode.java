@@ -129,7 +129,7 @@ final class RaftNode implements Incoming.Host {
     try {
       server = RaftServer.newBuilder().setServerId(member.peer().toRatis()).setGroup(group(member, !used))
           .setStateMachineRegistry(RatisSettings.ofMember(properties, settings, machine)).setProperties(properties)
-          .setParameters(parameters).setOption(RaftStorage.StartupOption.RECOVER).build();
+          .setParameters(parameters).setOption(RaftStorage.StartupOption.RECOVER).setThreadGroup(new RatisThreads()).build();
       RaftServer.Division division = server.getDivision(groupId(settings.clusterId()));
       machine.setDivision(division);
       server.start();

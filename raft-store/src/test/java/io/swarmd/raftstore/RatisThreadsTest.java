@@ -1,0 +1,64 @@
+package io.swarmd.raftstore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.lang.reflect.Field;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RatisThreadsTest {
+
+  @TempDir Path root;
+
+  private final List<Throwable> printed = new CopyOnWriteArrayList<>();
+
+  /** Gets what Java would print of the threads that are made within it. */
+  private final ThreadGroup program = new ThreadGroup("program") {
+    @Override
+    public void uncaughtException(Thread thread, Throwable failure) {
+      printed.add(failure);
+    }
+  };
+
+  @Test
+  void aThreadThatFindsTheLogClosedEndsInSilenceAndNoOtherDoes() throws Exception {
+    try (TestCluster cluster = new TestCluster(root)) {
+      FutureTask<TestCluster> start = new FutureTask<>(() -> cluster.start(1));
+      Thread.ofPlatform().group(program).start(start);
+      TestNode node = start.get().leader();
+      ThreadGroup ratis = groupOfLeadersThread();
+      RunningNode running = running(node);
+      Runnable read = () -> running.division().getRaftLog().getLastEntryTermIndex();
+      node.close();
+      assertThatThrownBy(read::run).hasMessageContaining("CLOSED");
+
+      Thread.ofPlatform().group(ratis).start(read).join();
+      assertThat(printed).isEmpty();
+      IllegalStateException fault = new IllegalStateException("a fault");
+      Thread.ofPlatform().group(ratis).start(() -> {
+        throw fault;
+      }).join();
+      assertThat(printed).containsExactly(fault);
+    }
+  }
+
+  private ThreadGroup groupOfLeadersThread() {
+    Thread[] threads = new Thread[1000];
+    program.enumerate(threads);
+    return Arrays.stream(threads).filter(Objects::nonNull).filter(thread -> thread.getName().contains("LeaderStateImpl"))
+        .findFirst().orElseThrow().getThreadGroup();
+  }
+
+  private static RunningNode running(TestNode node) throws ReflectiveOperationException {
+    Field field = node.raft.group().getClass().getDeclaredField("node");
+    field.setAccessible(true);
+    return ((RaftNode) field.get(node.raft.group())).running().orElseThrow();
+  }
+}
