@@ -118,7 +118,7 @@ class AppenderTest {
       int before = follower.heartbeats.get();
       long began = System.nanoTime();
       await().until(() -> follower.heartbeats.get() >= before + 10);
-      // Due every 100 ms at an election timeout of 400 ms; every 25 ms while the follower does not know the commit index.
+      // Due every 250 ms, twice in a lease; every 25 ms while the follower does not know the commit index.
       assertThat(Duration.ofNanos(System.nanoTime() - began).toMillis()).isGreaterThan(200);
     }
   }

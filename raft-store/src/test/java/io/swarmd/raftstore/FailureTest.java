@@ -61,7 +61,7 @@ class FailureTest {
   /** C3: a failed future means that the outcome is unknown, and every future completes. */
   @Test
   void whenLeadershipIsLostEveryAppendIsAnswered() throws Exception {
-    try (TestCluster cluster = new TestCluster(root).start(3)) {
+    try (TestCluster cluster = new TestCluster(root, TestNode.QUICK_ELECTIONS).start(3)) {
       for (int round = 0; round < 3; round++) {
         List<CompletableFuture<Void>> pending = new ArrayList<>();
         for (int i = 0; i < 100; i++) {

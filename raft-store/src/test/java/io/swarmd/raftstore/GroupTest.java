@@ -11,6 +11,7 @@ import io.swarmd.store.group.ManagerGroup.Member;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -21,18 +22,24 @@ class GroupTest {
 
   @TempDir Path root;
 
+  /** These tests wait for an election timeout, but cannot do with a leader that changes by chance. */
+  private TestCluster noticingSoon() {
+    return new TestCluster(root, settings -> settings.withElectionTimeout(Duration.ofSeconds(3)));
+  }
+
   @Test
   void membersAreTheSameOnAllAndTheLeaderIsKnown() throws Exception {
     try (TestCluster cluster = new TestCluster(root).start(3)) {
       TestNode leader = cluster.leader();
       for (TestNode node : cluster.nodes) {
-        await().atMost(PATIENCE).until(() -> node.raft.group().members().size() == 3);
         ManagerGroup group = node.raft.group();
-        assertThat(group.members()).extracting(Member::raftId).containsExactlyInAnyOrder(0xa0L, 0xa1L, 0xa2L);
-        assertThat(group.leader().orElseThrow().nodeId()).isEqualTo(leader.nodeId);
-        assertThat(group.leaderlessSinceNanos()).isEmpty();
-        assertThat(group.members()).contains(new Member(group.ownRaftId(), node.nodeId, node.address(),
-            node == leader, true));
+        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(NoSuchElementException.class).untilAsserted(() -> {
+          assertThat(group.members()).extracting(Member::raftId).containsExactlyInAnyOrder(0xa0L, 0xa1L, 0xa2L);
+          assertThat(group.leader().orElseThrow().nodeId()).isEqualTo(leader.nodeId);
+          assertThat(group.leaderlessSinceNanos()).isEmpty();
+          assertThat(group.members()).contains(new Member(group.ownRaftId(), node.nodeId, node.address(),
+              node == leader, true));
+        });
       }
     }
   }
@@ -82,7 +89,7 @@ class GroupTest {
 
   @Test
   void aRemovedManagerIsGoneAndTheOthersGoOn() throws Exception {
-    try (TestCluster cluster = new TestCluster(root).start(3)) {
+    try (TestCluster cluster = noticingSoon().start(3)) {
       TestNode removed = cluster.followers().getFirst();
       cluster.leader().raft.group().remove(removed.raft.group().ownRaftId()).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       assertThat(cluster.leader().raft.group().members()).hasSize(2);
@@ -142,7 +149,7 @@ class GroupTest {
 
   @Test
   void theLeaderSeesWhoDoesNotAnswerAndAMinoritySeesNoLeader() throws Exception {
-    try (TestCluster cluster = new TestCluster(root).start(3)) {
+    try (TestCluster cluster = noticingSoon().start(3)) {
       TestNode leader = cluster.leader();
       AtomicInteger changes = new AtomicInteger();
       TestNode first = cluster.followers().getFirst();

@@ -1,7 +1,6 @@
 package io.swarmd.raftstore;
 
 import static io.swarmd.testtools.Waits.PATIENCE;
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.RealEnvironment;
@@ -9,14 +8,12 @@ import io.swarmd.raftstore.sealing.KeyRing;
 import io.swarmd.store.ReplicatedLog;
 import io.swarmd.store.contract.LogCluster;
 import io.swarmd.store.contract.ReplicatedLogContract;
-import io.swarmd.store.group.ManagerGroup.Member;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
@@ -29,7 +26,12 @@ class RatisLogContractTest extends ReplicatedLogContract {
 
   @Override
   protected LogCluster open(int members) {
-    return new RatisCluster(root, members);
+    return new RatisCluster(root, members, UnaryOperator.identity());
+  }
+
+  @Override
+  protected LogCluster openWithQuickElections(int members) {
+    return new RatisCluster(root, members, TestNode.QUICK_ELECTIONS);
   }
 
   private static final class RatisCluster implements LogCluster {
@@ -37,11 +39,11 @@ class RatisLogContractTest extends ReplicatedLogContract {
     private final Environment environment = new RealEnvironment();
     private final List<TestNode> nodes = new ArrayList<>();
 
-    RatisCluster(Path root, int members) {
+    RatisCluster(Path root, int members, UnaryOperator<RaftSettings> settings) {
       KeyRing keys = KeyRing.create();
       for (int i = 0; i < members; i++) {
         RaftSettings.Start start = i == 0 ? new RaftSettings.Start.Found(1) : new RaftSettings.Start.Join();
-        nodes.add(new TestNode("node" + i, root.resolve("node" + i), start, keys, UnaryOperator.identity()));
+        nodes.add(new TestNode("node" + i, root.resolve("node" + i), start, keys, settings));
         open(nodes.get(i));
       }
     }
@@ -72,13 +74,7 @@ class RatisLogContractTest extends ReplicatedLogContract {
     @Override
     public void begin() {
       for (int i = 1; i < nodes.size(); i++) {
-        Member member = new Member(1 + i, nodes.get(i).nodeId, nodes.get(i).address(), false, true);
-        await("the founder to lead", () -> nodes.getFirst().raft.group().leader().isPresent());
-        try {
-          nodes.getFirst().raft.group().add(member).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        } catch (Exception failure) {
-          throw new AssertionError(failure);
-        }
+        TestCluster.addThroughAnyLeader(nodes, nodes.get(i), 1 + i);
       }
     }
 

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarmd.raftstore.transport.ScriptedFollower;
 import io.swarmd.store.group.ManagerGroup.Member;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -22,8 +21,7 @@ class ReadTest {
   /** Ratis asks only once per index, and accepts a refusal as an answer. */
   @Test
   void onceItsLeaseIsOverALeaderAsksItsFollowersEachTime() throws Exception {
-    try (TestCluster cluster =
-            new TestCluster(root, settings -> settings.withElectionTimeout(Duration.ofSeconds(20))).start(1);
+    try (TestCluster cluster = new TestCluster(root).start(1);
         ScriptedFollower follower =
             new ScriptedFollower(ScriptedFollower::taken, chunk -> InstallSnapshotReplyProto.newBuilder())) {
       TestNode leader = cluster.leader();
@@ -40,8 +38,7 @@ class ReadTest {
 
   @Test
   void aLeaderThatWasCutOffAnswersNoneWhileAnotherLeads() throws Exception {
-    try (TestCluster cluster =
-        new TestCluster(root, settings -> settings.withElectionTimeout(Duration.ofSeconds(20))).start(3)) {
+    try (TestCluster cluster = new TestCluster(root).start(3)) {
       cluster.put("a", "1");
       TestNode former = cluster.leader();
       former.raft.log().readBarrier().get(PATIENCE_SECONDS, TimeUnit.SECONDS);

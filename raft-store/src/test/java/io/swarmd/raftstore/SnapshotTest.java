@@ -1,6 +1,7 @@
 package io.swarmd.raftstore;
 
 import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,9 +34,10 @@ class SnapshotTest {
   }
 
   /** A new term starts a new log segment, so that the old one can be purged. */
-  private static void changeLeader(TestCluster cluster) {
+  private static void changeLeader(TestCluster cluster) throws Exception {
     long term = cluster.leader().store.leadsIn;
-    cluster.leader().raft.stepDown().join();
+    long next = cluster.followers().getFirst().raft.group().ownRaftId();
+    cluster.leader().raft.group().transferLeadership(next).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     await().atMost(PATIENCE).until(() -> cluster.leader().store.leadsIn > term);
     cluster.restartBase();
   }

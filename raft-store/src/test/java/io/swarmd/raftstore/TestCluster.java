@@ -16,16 +16,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.awaitility.Awaitility;
 
 /** Managers for tests, all in this process. */
 final class TestCluster implements AutoCloseable {
-
-  static {
-    // When a leader's log cannot be written, one Ratis thread closes it while another may still check it for a leadership change.
-    // That thread then ends with an exception that does not matter here and fails none of our waits.
-    Awaitility.doNotCatchUncaughtExceptionsByDefault();
-  }
 
   final List<TestNode> nodes = new ArrayList<>();
   final KeyRing keys = KeyRing.create();
@@ -65,8 +58,23 @@ final class TestCluster implements AutoCloseable {
   TestNode join(int number) throws Exception {
     TestNode added = node(number, new RaftSettings.Start.Join()).start();
     nodes.add(added);
-    add(added, 0xa0 + number);
+    addThroughAnyLeader(nodes, added, 0xa0 + number);
     return added;
+  }
+
+  /** Adds a member, and asks the next leader if this one is lost meanwhile. The member knows the group when this returns. */
+  static void addThroughAnyLeader(List<TestNode> nodes, TestNode added, long raftId) {
+    Member member = new Member(raftId, added.nodeId, added.address(), false, true);
+    await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10)).ignoreExceptionsInstanceOf(ExecutionException.class)
+        .until(() -> {
+          Optional<TestNode> leader = nodes.stream().filter(TestCluster::isLeader).findFirst();
+          if (leader.isPresent()) {
+            leader.get().raft.group().add(member).get();
+          }
+          return leader.isPresent();
+        });
+    await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10))
+        .until(() -> added.raft.group().members().stream().anyMatch(known -> known.raftId() == raftId));
   }
 
   void add(TestNode node, long raftId) throws Exception {
@@ -80,8 +88,11 @@ final class TestCluster implements AutoCloseable {
   }
 
   private Optional<TestNode> leads() {
-    return nodes.stream().filter(node -> node.raft != null && node.store.leadsIn != 0
-        && node.raft.group().leader().filter(member -> member.nodeId().equals(node.nodeId)).isPresent()).findFirst();
+    return nodes.stream().filter(node -> isLeader(node) && node.store.leadsIn != 0).findFirst();
+  }
+
+  private static boolean isLeader(TestNode node) {
+    return node.raft != null && node.raft.group().leader().filter(member -> member.nodeId().equals(node.nodeId)).isPresent();
   }
 
   List<TestNode> followers() {

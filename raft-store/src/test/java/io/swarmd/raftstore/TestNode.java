@@ -37,6 +37,12 @@ final class TestNode implements AutoCloseable {
 
   static final String CLUSTER = "cluster0";
 
+  /** No leader is lost because the machine is busy. A leader whose process ends is still replaced at once. */
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(20);
+
+  /** For tests that wait for an election timeout. They must expect that the leader changes at any time. */
+  static final UnaryOperator<RaftSettings> QUICK_ELECTIONS = settings -> settings.withElectionTimeout(Duration.ofMillis(400));
+
   final String nodeId;
   Path directory;
   private final RaftSettings.Start start;
@@ -98,7 +104,7 @@ final class TestNode implements AutoCloseable {
     connected = true;
     store = new MapStore();
     RaftSettings mine = settings.apply(RaftSettings.of(CLUSTER, nodeId, address(), start)
-        .withElectionTimeout(Duration.ofMillis(400)));
+        .withElectionTimeout(ELECTION_TIMEOUT));
     raft = RaftLog.open(mine, directory, this::channel, new LiveKeyRing(keys, () -> others.get()), new RealEnvironment());
     NettyServerBuilder builder = wire.server(new InetSocketAddress("127.0.0.1", port)).intercept(new Counting());
     raft.services().forEach(builder::addService);

@@ -53,7 +53,7 @@ class TransportTest {
         one.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
       }
       long millis = Duration.ofNanos(System.nanoTime() - began).toMillis();
-      // The commit index is sent at most every 25 ms, a plain heartbeat every 100 ms.
+      // The commit index is sent at most every 25 ms, a plain heartbeat every 250 ms.
       assertThat(follower.received("Heartbeats") - heartbeats).isLessThan(millis / 25 + 20);
       assertThat(follower.received("AppendEntries") - batches).isLessThan(3000);
     }

@@ -26,6 +26,8 @@ import io.swarmd.store.local.LocalStore;
 import io.swarmd.store.state.Samples;
 import io.swarmd.store.state.StateTransaction;
 import io.swarmd.store.state.StoreState;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,6 +38,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -43,6 +46,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /**
  * What the store requires of a replicated log, and what a store guarantees over any such log. Runs against the simulated log and
@@ -59,9 +63,19 @@ public abstract class ReplicatedLogContract {
   /** A cluster with this many members, none of them started. */
   protected abstract LogCluster open(int members);
 
+  /** The same with a short election timeout. On a busy machine its leader may change at any time. */
+  protected LogCluster openWithQuickElections(int members) {
+    return open(members);
+  }
+
+  /** Marks a test that waits for an election timeout. */
+  @Retention(RetentionPolicy.RUNTIME)
+  private @interface Elects {}
+
   @BeforeEach
-  void startAll() {
-    cluster = open(MEMBERS);
+  void startAll(TestInfo test) {
+    boolean elects = test.getTestMethod().orElseThrow().isAnnotationPresent(Elects.class);
+    cluster = elects ? openWithQuickElections(MEMBERS) : open(MEMBERS);
     for (int i = 0; i < MEMBERS; i++) {
       logs.add(null);
       stores.add(null);
@@ -264,6 +278,7 @@ public abstract class ReplicatedLogContract {
   }
 
   @Test
+  @Elects
   void losingLeadershipLosesNothingThatWasAcknowledged() {
     Map<String, CompletableFuture<Service>> asked = new HashMap<>();
     for (int round = 0; round < 3; round++) {
@@ -291,10 +306,15 @@ public abstract class ReplicatedLogContract {
   }
 
   @Test
+  @Elects
   void aLeadershipIsNumberedAndWorkOfAnotherIsRefused() {
-    int leader = leader();
-    long lost = stores.get(leader).leading().orElseThrow();
-    cluster.loseLeadership(leader, true);
+    AtomicLong term = new AtomicLong();
+    cluster.await("a leadership", () -> {
+      term.set(leading().leading().orElse(0L));
+      return term.get() != 0;
+    });
+    long lost = term.get();
+    cluster.loseLeadership(leader(), true);
     LocalStore store = stores.get(leaderAfter(lost));
     List<Outcome> outcomes = Collections.synchronizedList(new ArrayList<>());
     EventLoop loop = cluster.environment().newLoop("proposing");
@@ -375,6 +395,7 @@ public abstract class ReplicatedLogContract {
   }
 
   @Test
+  @Elects
   void aLeaderThatCrashedLosesNothingThatWasAcknowledged() {
     for (int i = 0; i < 10; i++) {
       createSurely("s" + i);
