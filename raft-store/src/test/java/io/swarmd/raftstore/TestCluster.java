@@ -16,9 +16,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.awaitility.Awaitility;
 
 /** Managers for tests, all in this process. */
 final class TestCluster implements AutoCloseable {
+
+  static {
+    // These tests break servers on purpose. Awaitility would blame a thread that ends by that on whichever test is waiting.
+    Awaitility.doNotCatchUncaughtExceptionsByDefault();
+  }
 
   final List<TestNode> nodes = new ArrayList<>();
   final KeyRing keys = KeyRing.create();
