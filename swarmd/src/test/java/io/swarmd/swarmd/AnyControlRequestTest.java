@@ -11,7 +11,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.swarmd.api.Annotations;
-import io.swarmd.api.Cluster;
 import io.swarmd.api.ClusterSpec;
 import io.swarmd.api.ControlGrpc;
 import io.swarmd.api.ControlGrpc.ControlBlockingStub;
@@ -35,8 +34,6 @@ import io.swarmd.api.ResourceAllocatorGrpc;
 import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.UpdateClusterRequest;
-import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.WatchGrpc;
 import io.swarmd.store.Table;
@@ -118,12 +115,8 @@ class AnyControlRequestTest {
   }
 
   private void restore(NodeSpec nodeBefore, ClusterSpec clusterBefore) {
-    Node node = node();
-    control().updateNode(UpdateNodeRequest.newBuilder().setNodeId(node.getId())
-        .setNodeVersion(node.getMeta().getVersion()).setSpec(nodeBefore).build());
-    Cluster cluster = swarm.cluster("m1");
-    control().updateCluster(UpdateClusterRequest.newBuilder().setClusterId(cluster.getId())
-        .setClusterVersion(cluster.getMeta().getVersion()).setSpec(clusterBefore).build());
+    swarm.updateNode("m1", node().getId(), spec -> spec.clear().mergeFrom(nodeBefore));
+    swarm.updateCluster("m1", request -> request.setSpec(clusterBefore));
     control().listServices(ListServicesRequest.getDefaultInstance()).getServicesList().forEach(service ->
         control().removeService(RemoveServiceRequest.newBuilder().setServiceId(service.getId()).build()));
   }

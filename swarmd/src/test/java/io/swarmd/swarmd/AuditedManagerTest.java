@@ -1,5 +1,6 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -32,7 +33,6 @@ import io.swarmd.identity.transport.NodeChannels;
 import io.swarmd.proto.CallingUser;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -55,9 +55,9 @@ class AuditedManagerTest {
       Channel erin = as("erin", root);
       SessionRequest knowing =
           SessionRequest.newBuilder().setDescription(NodeDescription.newBuilder().setKnowsTeams(true)).build();
-      await().atMost(Duration.ofMinutes(1)).ignoreExceptions()
+      await().atMost(PATIENCE).ignoreExceptions()
           .until(() -> DispatcherGrpc.newBlockingStub(root).session(knowing).hasNext());
-      await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> AccessGrpc.newBlockingStub(root)
+      await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> AccessGrpc.newBlockingStub(root)
           .applyPolicy(ApplyPolicyRequest.newBuilder().setPolicy(AccessPolicy.newBuilder().addAdmins("erin")
               .addTeams(Team.newBuilder().setName("shop").addMembers("alice").addStacks("shop"))).build()));
       WatchRequest.Builder created = WatchRequest.newBuilder();

@@ -107,6 +107,7 @@ class ClusterTest {
 
     Service service = create("m2", "web", 6);
     awaitRunning("m3", 6);
+    swarm.awaitApplied();
 
     swarm.stop("m1");
     await().atMost(PATIENCE).ignoreExceptions().until(() -> {
@@ -144,7 +145,7 @@ class ClusterTest {
   @Test
   void aFreshLeaderMakesIngressBridgeAndHost() throws IOException {
     createSwarm();
-    await().atMost(PATIENCE).until(() -> networks().values().stream().allMatch(Network::hasDriverState));
+    await().atMost(PATIENCE).until(() -> networks().values().stream().filter(Network::hasDriverState).count() >= 3);
     Map<String, Network> made = networks();
     assertThat(made).containsOnlyKeys("ingress", "bridge", "host");
     for (String nodeLocal : List.of("bridge", "host")) {

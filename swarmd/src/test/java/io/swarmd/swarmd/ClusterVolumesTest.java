@@ -21,7 +21,6 @@ import io.swarmd.api.RemoveVolumeRequest;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeAccessMode;
 import io.swarmd.api.VolumeSpec;
@@ -125,9 +124,7 @@ class ClusterVolumesTest {
   }
 
   private void drain(String nodeId) {
-    Node node = nodes().stream().filter(each -> each.getId().equals(nodeId)).findFirst().orElseThrow();
-    control().updateNode(UpdateNodeRequest.newBuilder().setNodeId(nodeId).setNodeVersion(node.getMeta().getVersion())
-        .setSpec(node.getSpec().toBuilder().setAvailability(Availability.DRAIN)).build());
+    swarm.updateNode("m1", nodeId, spec -> spec.setAvailability(Availability.DRAIN));
   }
 
   @Test
@@ -140,10 +137,12 @@ class ClusterVolumesTest {
     await().atMost(PATIENCE).until(() -> running().isPresent());
     String first = running().orElseThrow().getNodeId();
 
+    // A task counts as running before its command has done anything.
+    Path log = store.volume("id-data").resolve("log");
+    await().atMost(PATIENCE).ignoreExceptions().until(() -> Files.size(log) > 0);
     drain(first);
     await().atMost(PATIENCE).until(() -> running().filter(task -> !task.getNodeId().equals(first)).isPresent());
-    List<String> written = Files.readAllLines(store.volume("id-data").resolve("log"));
-    assertThat(written).containsExactlyInAnyOrder("m1", "w1");
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(Files.readAllLines(log)).containsExactlyInAnyOrder("m1", "w1"));
 
     control().removeService(RemoveServiceRequest.newBuilder().setServiceId(service).build());
     await().atMost(PATIENCE).until(() -> volume(data).getPublishStatusCount() == 0);

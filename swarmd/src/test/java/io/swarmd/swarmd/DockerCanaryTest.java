@@ -41,7 +41,6 @@ class DockerCanaryTest {
 
       node.output("service", "rollback", "-d", "web");
       await().atMost(PATIENCE).untilAsserted(() -> assertThat(images(node)).containsExactly("img:1", "img:1", "img:1"));
-      // docker does not repeat an update that this write comes between.
       await().atMost(PATIENCE).until(() -> node.output("service", "inspect", "--format", "{{.UpdateStatus.State}}", "web"),
           "rollback_completed"::equals);
 

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 final class DockerDrivenNode implements AutoCloseable {
 
   private static final int SECONDS = 90;
+  private static final int MOST_TRIES = 10;
 
   /** The output and exit code of a command. */
   record CommandResult(int exitCode, String out, String err) {
@@ -54,7 +55,7 @@ final class DockerDrivenNode implements AutoCloseable {
     directory = base.resolve(name);
     address = "127.0.0.1:" + Ports.free();
     arguments = new ArrayList<>(List.of("--executor", "hollow", "--data-path-addr", DataPath.OFF, "--hostname", name,
-        "--state-dir", directory.toString(),
+        "--state-dir", directory.toString(), "--election-tick", Integer.toString(LocalSwarm.ELECTION_TICKS),
         "--listen-control-api", base.resolve(name + ".sock").toString(), "--listen-engine-api", host(),
         "--engine-addr", "unix://" + base.resolve("no-engine")));
     arguments.addAll(List.of(flags));
@@ -106,8 +107,19 @@ final class DockerDrivenNode implements AutoCloseable {
     return run(List.of("docker", "-H", host), input, words);
   }
 
-  /** Runs a command that begins with these words. */
+  /**
+   * Runs a command that begins with these words. docker reads an object and then updates it. It gives up if the leader has
+   * written a status in between, so the command is then given again, as its user would do.
+   */
   static CommandResult run(List<String> first, String input, String... words) {
+    CommandResult said = runOnce(first, input, words);
+    for (int tries = 1; tries < MOST_TRIES && said.exitCode() != 0 && said.err().contains(LocalSwarm.OUT_OF_SEQUENCE); tries++) {
+      said = runOnce(first, input, words);
+    }
+    return said;
+  }
+
+  private static CommandResult runOnce(List<String> first, String input, String... words) {
     try {
       List<String> line = new ArrayList<>(first);
       line.addAll(List.of(words));

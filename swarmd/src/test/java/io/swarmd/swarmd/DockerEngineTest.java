@@ -6,20 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
 import io.swarmd.agent.engine.Engine;
 import io.swarmd.agent.engine.Machine;
 import io.swarmd.agent.engine.Output;
 import io.swarmd.api.Cluster;
-import io.swarmd.api.ClusterSpec;
 import io.swarmd.api.JoinTokens;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
-import io.swarmd.api.NodeSpec;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.RemoveNodeRequest;
-import io.swarmd.api.UpdateClusterRequest;
-import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.identity.certificate.CertificateChain;
 import io.swarmd.identity.file.KeyFile;
 import java.io.IOException;
@@ -146,9 +143,7 @@ class DockerEngineTest {
 
   private void itIsNotPromoted() {
     Node node = engineNode();
-    NodeSpec manager = node.getSpec().toBuilder().setDesiredRole(NodeRole.MANAGER).build();
-    assertThatThrownBy(() -> swarm.control("m2").updateNode(UpdateNodeRequest.newBuilder().setNodeId(node.getId())
-        .setNodeVersion(node.getMeta().getVersion()).setSpec(manager).build()))
+    assertThatThrownBy(() -> swarm.updateNode("m2", node.getId(), spec -> spec.setDesiredRole(NodeRole.MANAGER)))
         .hasMessageStartingWith("FAILED_PRECONDITION: node " + node.getDescription().getHostname()).hasMessageContaining("cannot be a manager");
     assertThat(engineNode().getSpec().getDesiredRole()).isEqualTo(NodeRole.WORKER);
   }
@@ -166,7 +161,8 @@ class DockerEngineTest {
     });
     String formerLeader = swarm.address("m1");
     demoteFirst();
-    await().atMost(PATIENCE).untilAsserted(() -> {
+    // Calls fail while the leadership moves.
+    await().atMost(PATIENCE).ignoreExceptionsInstanceOf(StatusRuntimeException.class).untilAsserted(() -> {
       assertThat(swarm.cluster("m2").getRootCa().hasRootRotation()).isTrue();
       assertThat(readyNodes("m2")).contains(engineId, "w1");
       assertThat(engine.docker("info").text()).contains(swarm.address("m2")).doesNotContain(formerLeader);
@@ -180,7 +176,7 @@ class DockerEngineTest {
       assertThat(engine.certificates().resolve("swarm-root-ca.crt")).hasBinaryContent(root);
       assertThat(base.resolve("w1/certificates/swarm-root-ca.crt")).hasBinaryContent(root);
     });
-    assertThat(readyNodes("m2")).contains(engineId, "w1");
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(readyNodes("m2")).contains(engineId, "w1"));
   }
 
   /** Node ids; for our own nodes their names. */
@@ -196,12 +192,10 @@ class DockerEngineTest {
     Output.of(new ProcessBuilder("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1",
         "-nodes", "-keyout", key.toString(), "-out", certificate.toString(), "-subj", "/CN=our company", "-days", "3650"))
         .orFail();
-    Cluster before = cluster();
-    ClusterSpec.Builder spec = before.getSpec().toBuilder();
-    spec.getCaConfigBuilder().setSigningCaCert(ByteString.copyFrom(Files.readAllBytes(certificate)))
-        .setSigningCaKey(ByteString.copyFrom(Files.readAllBytes(key)));
-    swarm.control("m1").updateCluster(UpdateClusterRequest.newBuilder().setClusterId(before.getId())
-        .setClusterVersion(before.getMeta().getVersion()).setSpec(spec).build());
+    ByteString root = ByteString.copyFrom(Files.readAllBytes(certificate));
+    ByteString rootKey = ByteString.copyFrom(Files.readAllBytes(key));
+    swarm.updateCluster("m1", request -> request.getSpecBuilder().getCaConfigBuilder()
+        .setSigningCaCert(root).setSigningCaKey(rootKey));
     return Files.readAllBytes(certificate);
   }
 
@@ -214,12 +208,8 @@ class DockerEngineTest {
 
   /** Every node's session ends with the leader's, and the new one needs a new handshake. */
   private void demoteFirst() {
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> {
-      Node first = nodes().stream().filter(node -> node.getManagerStatus().getLeader()).findFirst().orElseThrow();
-      swarm.control("m2").updateNode(UpdateNodeRequest.newBuilder().setNodeId(first.getId())
-          .setNodeVersion(first.getMeta().getVersion())
-          .setSpec(first.getSpec().toBuilder().setDesiredRole(NodeRole.WORKER)).build());
-      return true;
-    });
+    Node first = nodes().stream().filter(node -> node.getDescription().getHostname().equals("m1")).findFirst().orElseThrow();
+    assertThat(first.getManagerStatus().getLeader()).isTrue();
+    swarm.updateNode("m2", first.getId(), spec -> spec.setDesiredRole(NodeRole.WORKER));
   }
 }

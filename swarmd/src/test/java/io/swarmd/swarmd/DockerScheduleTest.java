@@ -19,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -82,20 +81,19 @@ class DockerScheduleTest {
           .addEnv("SLOT={{.Task.Slot}}").putLabels("ofelia.enabled", "true")
           .putLabels("ofelia.job-exec.tidy.schedule", "@every 2s").putLabels("ofelia.job-exec.tidy.environment", "WHAT=full")
           .putLabels("ofelia.job-exec.tidy.command", "sh -c 'seq 1000; echo $WHAT in $SLOT; exit 3'");
-      // Each stub has one deadline for all its calls.
-      Supplier<ControlGrpc.ControlBlockingStub> control = () -> swarm.control("m1");
-      String id = control.get().createService(CreateServiceRequest.newBuilder().setSpec(spec).build()).getService().getId();
+      ControlGrpc.ControlBlockingStub control = swarm.control("m1");
+      String id = control.createService(CreateServiceRequest.newBuilder().setSpec(spec).build()).getService().getId();
       GetResourceRequest runs = GetResourceRequest.newBuilder().setResourceId(ExecRuns.resourceId(id)).build();
       try {
         CommandEnd end = await().atMost(PATIENCE).ignoreExceptions().until(
-            () -> ExecRuns.read(control.get().getResource(runs).getResource()).getFirst().getEnd(),
+            () -> ExecRuns.read(control.getResource(runs).getResource()).getFirst().getEnd(),
             last -> last.getOutput().endsWith("full in 1\n"));
         assertThat(end.getExitCode()).isEqualTo(3);
         assertThat(end.getOutput()).hasSize(1024);
       } finally {
-        control.get().removeService(RemoveServiceRequest.newBuilder().setServiceId(id).build());
+        control.removeService(RemoveServiceRequest.newBuilder().setServiceId(id).build());
         await().atMost(PATIENCE)
-            .until(() -> control.get().listTasks(ListTasksRequest.getDefaultInstance()).getTasksCount() == 0);
+            .until(() -> control.listTasks(ListTasksRequest.getDefaultInstance()).getTasksCount() == 0);
       }
     }
   }

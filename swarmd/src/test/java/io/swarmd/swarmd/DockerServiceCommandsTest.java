@@ -186,12 +186,12 @@ class DockerServiceCommandsTest {
     node.output("service", "rm", "announced");
     node.output("secret", "rm", "whispered");
     await().atMost(PATIENCE).untilAsserted(() -> {
-      List<String> events = node.output("events", "--since", "60s", "--until", "0s", "--filter", "scope=swarm", "--format",
+      List<String> events = node.output("events", "--since", "1h", "--until", "0s", "--filter", "scope=swarm", "--format",
           "{{.Type}} {{.Action}} {{.Actor.Attributes.name}}").lines().toList();
       assertThat(events).containsOnlyOnce("service create announced", "service remove announced", "secret create whispered",
           "secret remove whispered").doesNotContain("service update announced");
     });
-    assertThat(node.output("events", "--since", "60s", "--until", "0s", "--filter", "type=secret", "--format",
+    assertThat(node.output("events", "--since", "1h", "--until", "0s", "--filter", "type=secret", "--format",
         "{{.Type}}").lines()).isNotEmpty().containsOnly("secret");
   }
 

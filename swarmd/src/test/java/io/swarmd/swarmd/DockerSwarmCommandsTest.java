@@ -158,8 +158,9 @@ class DockerSwarmCommandsTest {
           .isEqualTo("This node joined a swarm as a manager.");
       await().atMost(PATIENCE).untilAsserted(() -> assertThat(first.docker("info").err())
           .contains("two-manager configuration"));
-      assertThat(third.output("node", "ls", "--format", "{{.Hostname}} {{.Status}} {{.ManagerStatus}}").lines())
-          .containsExactlyInAnyOrder("alpha Ready Leader", "beta Ready ", "gamma Ready Reachable");
+      await().atMost(PATIENCE).untilAsserted(() ->
+          assertThat(third.output("node", "ls", "--format", "{{.Hostname}} {{.Status}} {{.ManagerStatus}}").lines())
+              .containsExactlyInAnyOrder("alpha Ready Leader", "beta Ready ", "gamma Ready Reachable"));
 
       assertThat(second.output("swarm", "leave")).isEqualTo("Node left the swarm.");
       assertThat(first.output("node", "ls", "--format", "{{.Hostname}} {{.Status}}").lines())

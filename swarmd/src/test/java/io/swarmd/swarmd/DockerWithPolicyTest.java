@@ -28,7 +28,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -175,10 +174,8 @@ class DockerWithPolicyTest {
     List<String> alice = client(program, "alice");
     run(alice, "stack deploy -c " + stack("shop:1") + " shop").orFail();
     run(alice, "service scale -d shop_web=2").orFail();
-    // Managers write the state of an update, and docker does not repeat a command that came between.
-    for (String change : List.of("service update -d --image shop:2 shop_web", "service rollback -d shop_web")) {
-      await().pollDelay(Duration.ZERO).until(() -> run(alice, change), done -> !done.err().contains("out of sequence")).orFail();
-    }
+    run(alice, "service update -d --image shop:2 shop_web").orFail();
+    run(alice, "service rollback -d shop_web").orFail();
     assertThat(run(alice, "inspect shop_web").orFail()).contains("PASSWORD=hidden", "\"Replicas\": 2");
     assertThat(run(alice, "service ls --format {{.Name}},{{.Image}}").orFail()).isEqualTo("shop_web,shop:1");
     run(alice, "stack rm shop").orFail();
@@ -270,6 +267,8 @@ class DockerWithPolicyTest {
       assertThat(new String(events.readAllBytes(), StandardCharsets.UTF_8)).as("the stream ends").doesNotContain("Actor");
     } finally {
       apply(node, policy);
+      // The socket of a team knows the policy by a watch, which may lag.
+      await().until(() -> ask("shop.sock", "GET /services", "").startsWith("HTTP/1.1 200"));
     }
   }
 
@@ -302,7 +301,7 @@ class DockerWithPolicyTest {
     try {
       viewerOnlyReads();
       assertThat(as("alice", "swarm join-token -q worker").orFail()).startsWith("SWMTKN");
-      assertThat(ask("shop.sock", "GET /services", "")).startsWith("HTTP/1.1 403");
+      await().untilAsserted(() -> assertThat(ask("shop.sock", "GET /services", "")).startsWith("HTTP/1.1 403"));
       await().untilAsserted(() -> assertThat(withToken(TOKEN, "service ls", "--tlsverify", "--tlscacert", file("ca.pem"))
           .refusal()).doesNotContain(REFUSED));
     } finally {

@@ -7,13 +7,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.swarmd.api.CAConfig;
-import io.swarmd.api.Cluster;
 import io.swarmd.api.ExternalCA;
 import io.swarmd.api.IssuanceStatus;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
-import io.swarmd.api.UpdateClusterRequest;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.certificate.CertificateAuthority;
 import io.swarmd.identity.certificate.CertificateChain;
@@ -93,11 +91,7 @@ class ExternalAuthorityTest {
   }
 
   private void update(Consumer<CAConfig.Builder> wish) {
-    Cluster cluster = swarm.cluster("m1");
-    UpdateClusterRequest.Builder request = UpdateClusterRequest.newBuilder().setClusterId(cluster.getId())
-        .setClusterVersion(cluster.getMeta().getVersion()).setSpec(cluster.getSpec());
-    wish.accept(request.getSpecBuilder().getCaConfigBuilder());
-    swarm.control("m1").updateCluster(request.build());
+    swarm.updateCluster("m1", request -> wish.accept(request.getSpecBuilder().getCaConfigBuilder()));
   }
 
   private RootCertificates trusted() {

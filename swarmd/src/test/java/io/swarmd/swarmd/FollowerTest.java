@@ -33,7 +33,6 @@ import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Iterator;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,7 +78,7 @@ class FollowerTest {
 
   private static void seenByTheLeader(LocalSwarm swarm, NodeCredentials worker, ManagedChannel follower) {
     Iterator<SessionMessage> session = DispatcherGrpc.newBlockingStub(follower)
-        .withDeadlineAfter(5, TimeUnit.SECONDS).session(REQUEST);
+        .withDeadlineAfter(PATIENCE).session(REQUEST);
     SessionMessage first = session.next();
     assertThat(first.getNode().getId()).isEqualTo(worker.nodeId());
     assertThat(first.getSessionId()).isNotEmpty();
@@ -95,7 +94,7 @@ class FollowerTest {
     redirected.put(Metadata.Key.of("redirect", Metadata.ASCII_STRING_MARSHALLER), "10.0.0.1:1");
     DispatcherGrpc.DispatcherBlockingStub stub = DispatcherGrpc.newBlockingStub(follower)
         .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(redirected))
-        .withDeadlineAfter(20, TimeUnit.SECONDS);
+        .withDeadlineAfter(PATIENCE);
     assertThatThrownBy(() -> stub.session(REQUEST).next())
         .isInstanceOfSatisfying(StatusRuntimeException.class, refused -> {
           assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);

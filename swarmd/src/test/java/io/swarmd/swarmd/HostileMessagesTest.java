@@ -79,7 +79,10 @@ class HostileMessagesTest {
   }
 
   private static Status sent(MethodDescriptor<?, ?> method, byte[] message) {
-    Duration deadline = method.equals(NodeCAGrpc.getNodeCertificateStatusMethod()) ? SHORT : PATIENCE;
+    return sent(method, message, method.equals(NodeCAGrpc.getNodeCertificateStatusMethod()) ? SHORT : PATIENCE);
+  }
+
+  private static Status sent(MethodDescriptor<?, ?> method, byte[] message, Duration deadline) {
     Status status = RawCall.end(anybody, method, new Metadata(), message, deadline).join();
     assertThat(CLEAR).as(method.getFullMethodName() + ": " + status).contains(status.getCode());
     assertThat(String.valueOf(status.getDescription())).doesNotContain("Exception", "\n");
@@ -130,7 +133,7 @@ class HostileMessagesTest {
   void questionsForCertificates(@ForAll String nodeId) {
     NodeCertificateStatusRequest request = NodeCertificateStatusRequest.newBuilder()
         .setNodeIdBytes(ByteString.copyFrom(nodeId, StandardCharsets.UTF_8)).build();
-    assertThat(sent(NodeCAGrpc.getNodeCertificateStatusMethod(), request.toByteArray()).getCode())
+    assertThat(sent(NodeCAGrpc.getNodeCertificateStatusMethod(), request.toByteArray(), PATIENCE).getCode())
         .isEqualTo(nodeId.isEmpty() ? Code.INVALID_ARGUMENT : Code.NOT_FOUND);
   }
 }

@@ -6,10 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.swarmd.api.Annotations;
-import io.swarmd.api.ClusterSpec;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.CreateServiceRequest;
-import io.swarmd.api.EncryptionConfig;
 import io.swarmd.api.GlobalService;
 import io.swarmd.api.JoinTokens;
 import io.swarmd.api.ListNodesRequest;
@@ -19,7 +17,6 @@ import io.swarmd.api.NodeStatus;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.UpdateClusterRequest;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.swarmd.leave.LeaveCommand;
 import java.io.ByteArrayOutputStream;
@@ -179,11 +176,7 @@ class LeaveTest {
   }
 
   private void lock() {
-    var cluster = swarm.cluster("m1");
-    swarm.control("m1").updateCluster(UpdateClusterRequest.newBuilder().setClusterId(cluster.getId())
-        .setClusterVersion(cluster.getMeta().getVersion())
-        .setSpec(ClusterSpec.newBuilder(cluster.getSpec())
-            .setEncryptionConfig(EncryptionConfig.newBuilder().setAutoLockManagers(true))).build());
+    swarm.updateCluster("m1", request -> request.getSpecBuilder().getEncryptionConfigBuilder().setAutoLockManagers(true));
     Path key = base.resolve("m1").resolve("certificates").resolve("swarm-node.key");
     await().atMost(PATIENCE).until(() -> Files.readString(key).contains("ENCRYPTED PRIVATE KEY"));
   }

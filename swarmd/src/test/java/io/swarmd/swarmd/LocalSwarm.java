@@ -1,5 +1,7 @@
 package io.swarmd.swarmd;
 
+import static io.swarmd.testtools.Waits.await;
+
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
@@ -9,11 +11,17 @@ import io.swarmd.api.Cluster;
 import io.swarmd.api.ControlGrpc;
 import io.swarmd.api.CreateExtensionRequest;
 import io.swarmd.api.CreateResourceRequest;
+import io.swarmd.api.GetNodeRequest;
 import io.swarmd.api.ListClustersRequest;
+import io.swarmd.api.NodeSpec;
 import io.swarmd.api.Resource;
+import io.swarmd.api.UpdateClusterRequest;
+import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.v1.BackupBegin;
 import io.swarmd.api.v1.BackupGrpc;
 import io.swarmd.api.v1.BackupPart;
+import io.swarmd.api.v1.DescribeReplicaRequest;
+import io.swarmd.api.v1.ReplicaGrpc;
 import io.swarmd.api.v1.TakeBackupRequest;
 import io.swarmd.identity.transport.ControlSocket;
 import io.swarmd.swarmd.flags.DataPath;
@@ -25,18 +33,26 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 
 /** Nodes of one swarm in this process, each as {@code bin/swarmd} would run it, on loopback. */
 final class LocalSwarm implements AutoCloseable {
 
+  /** Five seconds. With the default of one, managers lose their leader when the machine is busy. */
+  static final int ELECTION_TICKS = 50;
+
+  static final String OUT_OF_SEQUENCE = "update out of sequence";
+
   private static final int CALL_SECONDS = 20;
+  private static final Duration POLL = Duration.ofMillis(20);
 
   private record Running(Node node, ManagedChannel control, int port) {}
 
@@ -68,6 +84,7 @@ final class LocalSwarm implements AutoCloseable {
     options.executor = "hollow";
     // These nodes run in the network namespace of the test process.
     options.dataPath.address = DataPath.OFF;
+    options.electionTick = ELECTION_TICKS;
     new CommandLine(options).parseArgs(flags);
     options.stateDirectory = base.resolve(name);
     options.listenControlApi = socket(name).toString();
@@ -81,8 +98,57 @@ final class LocalSwarm implements AutoCloseable {
     return options;
   }
 
+  /** Starts a node that joins. A manager is a member when this returns. */
   Node join(String name, String through, String token) throws IOException {
-    return start(name, "--join-addr", address(through), "--join-token", token);
+    Node node = start(name, "--join-addr", address(through), "--join-token", token);
+    if (node.isManager()) {
+      await(name + " is a member").pollInterval(POLL).until(() -> node.ownManager().isPresent());
+    }
+    return node;
+  }
+
+  /** Waits until all running managers are members, and have applied all that was committed before this call. */
+  void awaitApplied() {
+    List<Running> managers = nodes.values().stream().filter(running -> running.node().isManager()).toList();
+    await("all managers are members").pollInterval(POLL)
+        .until(() -> managers.stream().allMatch(manager -> manager.node().ownManager().isPresent()));
+    long committed = managers.stream().mapToLong(LocalSwarm::version).max().orElseThrow();
+    await("all managers have version " + committed).pollInterval(POLL)
+        .until(() -> managers.stream().allMatch(manager -> version(manager) >= committed));
+  }
+
+  private static long version(Running manager) {
+    return ReplicaGrpc.newBlockingStub(manager.control()).withWaitForReady().withInterceptors(new CallDeadline(CALL_SECONDS))
+        .describeReplica(DescribeReplicaRequest.getDefaultInstance()).getVersion();
+  }
+
+  /** Changes the spec that a node has now. */
+  void updateNode(String manager, String nodeId, Consumer<NodeSpec.Builder> change) {
+    untilInSequence(() -> {
+      var node = control(manager).getNode(GetNodeRequest.newBuilder().setNodeId(nodeId).build()).getNode();
+      UpdateNodeRequest.Builder request =
+          UpdateNodeRequest.newBuilder().setNodeId(nodeId).setNodeVersion(node.getMeta().getVersion()).setSpec(node.getSpec());
+      change.accept(request.getSpecBuilder());
+      control(manager).updateNode(request.build());
+    });
+  }
+
+  /** Sends a request that begins with the cluster as it is now. */
+  void updateCluster(String manager, Consumer<UpdateClusterRequest.Builder> change) {
+    untilInSequence(() -> {
+      Cluster cluster = cluster(manager);
+      UpdateClusterRequest.Builder request = UpdateClusterRequest.newBuilder().setClusterId(cluster.getId())
+          .setClusterVersion(cluster.getMeta().getVersion()).setSpec(cluster.getSpec());
+      change.accept(request);
+      control(manager).updateCluster(request.build());
+    });
+  }
+
+  /** The leader writes to these objects too. If that comes between a client's read and its update, the client begins again. */
+  private static void untilInSequence(Runnable readAndUpdate) {
+    await("an update in sequence").pollDelay(Duration.ZERO).pollInSameThread()
+        .ignoreExceptionsMatching(refused -> String.valueOf(refused.getMessage()).contains(OUT_OF_SEQUENCE))
+        .untilAsserted(readAndUpdate::run);
   }
 
   /** Stops a node without notifying the others; closes its port and socket. */

@@ -9,7 +9,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.CAGrpc;
-import io.swarmd.api.Cluster;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.GetUnlockKeyRequest;
@@ -23,8 +22,6 @@ import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Placement;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.TaskSpec;
-import io.swarmd.api.UpdateClusterRequest;
-import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.WatchActionKind;
 import io.swarmd.api.WatchGrpc;
 import io.swarmd.api.WatchMessage;
@@ -97,12 +94,8 @@ class LockedClusterTest {
   }
 
   private void update(boolean locked, boolean rotate) {
-    Cluster cluster = swarm.cluster("m1");
-    UpdateClusterRequest.Builder request = UpdateClusterRequest.newBuilder().setClusterId(cluster.getId())
-        .setClusterVersion(cluster.getMeta().getVersion()).setSpec(cluster.getSpec())
-        .setRotation(KeyRotation.newBuilder().setManagerUnlockKey(rotate));
-    request.getSpecBuilder().getEncryptionConfigBuilder().setAutoLockManagers(locked);
-    swarm.control("m1").updateCluster(request.build());
+    swarm.updateCluster("m1", request -> request.setRotation(KeyRotation.newBuilder().setManagerUnlockKey(rotate))
+        .getSpecBuilder().getEncryptionConfigBuilder().setAutoLockManagers(locked));
   }
 
   private GetUnlockKeyResponse asked(String manager) {
@@ -321,10 +314,7 @@ class LockedClusterTest {
   }
 
   private void promote(String name) {
-    Node node = nodes("m1").get(name);
-    swarm.control("m1").updateNode(UpdateNodeRequest.newBuilder().setNodeId(node.getId())
-        .setNodeVersion(node.getMeta().getVersion())
-        .setSpec(node.getSpec().toBuilder().setDesiredRole(NodeRole.MANAGER)).build());
+    swarm.updateNode("m1", nodes("m1").get(name).getId(), spec -> spec.setDesiredRole(NodeRole.MANAGER));
   }
 
   /** Uses a watch, the only call that does not redact the key. */

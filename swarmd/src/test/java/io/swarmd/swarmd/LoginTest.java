@@ -278,7 +278,8 @@ class LoginTest {
     assertThat(docker("swarm join-token manager").refusal()).contains("your login no longer counts");
     assertThat(swarmctl("--context work node ls").refusal()).contains("your login no longer counts");
     apply(policy);
-    assertThat(docker("service ls").refusal()).contains("from before its login provider changed");
+    // The Engine API learns of a first policy by its watch.
+    await().untilAsserted(() -> assertThat(docker("service ls").refusal()).contains("from before its login provider changed"));
   }
 
   private static WatchRequest watchOf(String kind) {

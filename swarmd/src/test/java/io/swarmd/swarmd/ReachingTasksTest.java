@@ -93,13 +93,7 @@ class ReachingTasksTest {
     await().atMost(PATIENCE).ignoreExceptions().until(() -> tasks().stream()
         .filter(task -> task.getStatus().getState() == TaskState.RUNNING).count() == 3);
     // The leader has answered so far. Followers find tasks in their own state, which may lag.
-    for (String manager : List.of("m2", "m3")) {
-      await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
-        for (String node : List.of("m1", "m2", "m3")) {
-          at(manager).findTask(FindTaskRequest.newBuilder().setReference("web." + node).setByPlace(true).build());
-        }
-      });
-    }
+    swarm.awaitApplied();
   }
 
   /** Processes survive their nodes: each node leaves a script that ends them. Their last records appear slightly later. */
@@ -264,7 +258,8 @@ class ReachingTasksTest {
         // The call is ended below.
       }
     });
-    assertThat(isRunning(known)).isTrue();
+    // While the shell becomes the command, the process has no command line.
+    await().atMost(PATIENCE).until(() -> isRunning(known));
     talk.call.cancel("test", null);
     await().atMost(PATIENCE).until(() -> !isRunning(known));
   }
@@ -339,7 +334,8 @@ class ReachingTasksTest {
         .applyPolicy(ApplyPolicyRequest.newBuilder().setPolicy(AccessPolicy.newBuilder()
         .addAdmins("erin").addTeams(Team.newBuilder().setName("shop").addStacks("shop").addMembers("alice"))).build());
     // Followers answer FindTask from their own state.
-    await().atMost(PATIENCE).untilAsserted(ReachingTasksTest::aMemberHasItsRightsOnly);
+    swarm.awaitApplied();
+    aMemberHasItsRightsOnly();
     Talk talk = Talk.command("m2", taskOn("m3"), TaskCommand.newBuilder().setInput(true), "cat");
     talk.say("before\n");
     talk.hearUntil("before");

@@ -23,7 +23,6 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.UpdateNodeRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,10 +81,7 @@ class RolesTest {
   }
 
   private void update(String through, Node node, Consumer<NodeSpec.Builder> change) {
-    NodeSpec.Builder spec = node.getSpec().toBuilder();
-    change.accept(spec);
-    swarm.control(through).updateNode(UpdateNodeRequest.newBuilder().setNodeId(node.getId())
-        .setNodeVersion(node.getMeta().getVersion()).setSpec(spec).build());
+    swarm.updateNode(through, node.getId(), change);
   }
 
   /** Waits until the node is a member and answers as a manager. */
@@ -139,6 +135,7 @@ class RolesTest {
     awaitManager("m1", "w1");
     giveRole("w1", "w2", NodeRole.MANAGER);
     awaitManager("w1", "w2");
+    swarm.awaitApplied();
     swarm.stop("m1");
     await().atMost(PATIENCE).ignoreExceptions().until(() -> {
       giveRole("w2", "w2", NodeRole.MANAGER);

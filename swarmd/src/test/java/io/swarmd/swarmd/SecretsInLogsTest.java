@@ -9,10 +9,8 @@ import ch.qos.logback.classic.Logger;
 import io.swarmd.api.CAGrpc;
 import io.swarmd.api.GetUnlockKeyRequest;
 import io.swarmd.api.JoinTokens;
-import io.swarmd.api.KeyRotation;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.NodeStatus;
-import io.swarmd.api.UpdateClusterRequest;
 import io.swarmd.identity.certificate.Pem;
 import io.swarmd.identity.lock.UnlockKey;
 import java.nio.file.Files;
@@ -58,7 +56,8 @@ class SecretsInLogsTest {
     swarm.join("m2", "m1", tokens.getManager());
     swarm.join("w1", "m1", tokens.getWorker());
     await().atMost(PATIENCE).ignoreExceptions().until(() -> ready() == 3);
-    await().atMost(PATIENCE).ignoreExceptions().until(this::rotated);
+    swarm.updateCluster("m1", request ->
+        request.getRotationBuilder().setWorkerJoinToken(true).setManagerJoinToken(true).setManagerUnlockKey(true));
     secrets.addAll(secretsOfTheCluster());
     byte[] workersKey = Files.readAllBytes(base.resolve("w1/certificates/swarm-node.key"));
     secrets.addAll(new String(Pem.normalize(workersKey)).lines()
@@ -80,14 +79,5 @@ class SecretsInLogsTest {
     UnlockKey key = UnlockKey.of(CAGrpc.newBlockingStub(swarm.channel("m1"))
         .getUnlockKey(GetUnlockKeyRequest.getDefaultInstance()).getUnlockKey().toByteArray());
     return List.of(tokens.getWorker(), tokens.getManager(), key.text());
-  }
-
-  /** Rotates the cluster's tokens and unlock key. */
-  private boolean rotated() {
-    var cluster = swarm.cluster("m1");
-    return swarm.control("m1").updateCluster(UpdateClusterRequest.newBuilder().setClusterId(cluster.getId())
-        .setClusterVersion(cluster.getMeta().getVersion()).setSpec(cluster.getSpec())
-        .setRotation(KeyRotation.newBuilder().setWorkerJoinToken(true).setManagerJoinToken(true)
-            .setManagerUnlockKey(true)).build()).hasCluster();
   }
 }

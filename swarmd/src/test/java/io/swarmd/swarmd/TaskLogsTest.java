@@ -80,6 +80,7 @@ class TaskLogsTest {
     await().atMost(PATIENCE).ignoreExceptions().until(() -> swarm.control("m1")
         .listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
         .filter(node -> node.getStatus().getState() == NodeStatus.State.READY).count() == 1 + joining.length);
+    swarm.awaitApplied();
   }
 
   private void create(String script, int replicas) {
@@ -158,6 +159,7 @@ class TaskLogsTest {
   @Test
   void theOutputOfAProcessIsReadInPartsOrWholeWithItsStreamsApart() throws IOException {
     createSwarm();
+    Instant before = Instant.now().minusSeconds(1); // the times of files are coarse
     create("for i in 1 2 3 4 5; do echo out $i; echo err $i >&2; sleep 0.3; done; sleep 600", 1);
     String task = tasks("m1").getFirst().getId();
     await().until(() -> readAll("m1", LogSubscriptionOptions.newBuilder()).texts(task).size() == 10);
@@ -170,7 +172,7 @@ class TaskLogsTest {
     LogMessage sixth = all.lines.get(task).get(5);
     assertThat(readAll("m1", LogSubscriptionOptions.newBuilder().setSince(sixth.getTimestamp())).texts(task))
         .isEqualTo(all.texts(task).subList(5, 10));
-    assertThat(WireTime.instant(sixth.getTimestamp())).isBetween(Instant.now().minusSeconds(60), Instant.now());
+    assertThat(WireTime.instant(sixth.getTimestamp())).isBetween(before, Instant.now());
   }
 
   @Test
