@@ -8,7 +8,6 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Task;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -22,8 +21,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ExtendWith(SharedSwarm.class)
 @ResourceLock(SharedSwarm.OURS)
 class EngineLifecycleTest {
-
-  private static final Duration READY_WITHIN = Duration.ofSeconds(20);
 
   private final EngineSwarm engines;
   private final Swarm swarm;
@@ -70,12 +67,10 @@ class EngineLifecycleTest {
     }
   }
 
+  /** The Engine gives a join 20 s, and then says something else. */
   private Node joins(Engine engine) {
-    long begun = System.nanoTime();
     assertThat(engines.join(engine).orFail()).contains("This node joined a swarm as a worker.");
-    Node node = swarm.awaitReady("engine3");
-    assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(READY_WITHIN);
-    return node;
+    return swarm.awaitReady("engine3");
   }
 
   /**

@@ -15,7 +15,6 @@ import io.swarmd.api.Node;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -136,9 +135,8 @@ class NetworksTest {
     String network = swarm.api().createNetwork(CreateNetworkRequest.newBuilder().setSpec(spec).build()).getNetwork()
         .getId();
     Engine engine = engines.engine(2);
-    long begun = System.nanoTime();
+    // The Engine fails this command if the managers do not attach the container in time.
     engine.docker("run", "-d", "--name", "guest", "--network", "open", EngineImage.NAME, "sleep", "1000").orFail();
-    assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(20));
     List<Task> attachments = attachments(network);
     assertThat(attachments).hasSize(1);
     assertThat(engine.docker("inspect", "-f", "{{.NetworkSettings.Networks.open.IPAddress}}", "guest").orFail())

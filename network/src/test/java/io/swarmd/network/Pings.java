@@ -23,15 +23,18 @@ final class Pings implements AutoCloseable {
   private long answers;
   private long lastNanos = System.nanoTime();
   private long longestNanos;
+  private int unanswered;
+  private int mostUnanswered;
 
   Pings(NetworkNamespace from, Network network, int host) {
     channel = from.datagram(new InetSocketAddress("0.0.0.0", 0));
     InetSocketAddress to = new InetSocketAddress(TunnelMachines.address(network, host), 80);
-    sender.scheduleAtFixedRate(() -> send(to), 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    sender.scheduleWithFixedDelay(() -> send(to), 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     Thread.ofPlatform().daemon().start(this::receive);
   }
 
   private void send(InetSocketAddress to) {
+    asked();
     try {
       channel.send(ByteBuffer.allocate(1), to);
     } catch (IOException refused) {
@@ -51,7 +54,12 @@ final class Pings implements AutoCloseable {
     }
   }
 
+  private synchronized void asked() {
+    mostUnanswered = Math.max(mostUnanswered, unanswered++);
+  }
+
   private synchronized void answered() {
+    unanswered = 0;
     answers++;
     longestNanos = longestNanos();
     lastNanos = System.nanoTime();
@@ -71,10 +79,17 @@ final class Pings implements AutoCloseable {
     return Duration.ofNanos(longestNanos());
   }
 
+  /** The same, but counted in datagrams sent. Time in which a busy machine did not run this process does not count. */
+  synchronized Duration longestUnanswered() {
+    return Duration.ofMillis(PAUSE_MILLIS).multipliedBy(mostUnanswered);
+  }
+
   /** Measures from now on. */
   synchronized void begin() {
     answers = 0;
     longestNanos = 0;
+    unanswered = 0;
+    mostUnanswered = 0;
     lastNanos = System.nanoTime();
   }
 

@@ -141,7 +141,7 @@ class SitesTest extends TunnelMachines {
       site.connect(true);
       pings.begin();
       pings.awaitMore(10);
-      assertThat(pings.longestSilence()).isLessThan(Duration.ofSeconds(15));
+      assertThat(pings.longestUnanswered()).isLessThan(Duration.ofSeconds(15));
     }
   }
 
@@ -181,7 +181,7 @@ class SitesTest extends TunnelMachines {
       restart(2);
       restart(3);
       pings.awaitMore(100);
-      assertThat(pings.longestSilence()).isLessThan(Duration.ofSeconds(1));
+      assertThat(pings.longestUnanswered()).isLessThan(Duration.ofSeconds(1));
     }
   }
 

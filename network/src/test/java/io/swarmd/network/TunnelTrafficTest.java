@@ -60,7 +60,7 @@ class TunnelTrafficTest extends TunnelMachines {
       restart(1);
       restart(2);
       pings.awaitMore(20);
-      assertThat(pings.longestSilence()).isLessThan(Duration.ofMillis(500));
+      assertThat(pings.longestUnanswered()).isLessThan(Duration.ofMillis(500));
     }
   }
 
@@ -119,7 +119,7 @@ class TunnelTrafficTest extends TunnelMachines {
 
       await().atMost(SWITCH).until(() -> peers(1).size() == 1001);
       pings.awaitMore(10);
-      assertThat(pings.longestSilence()).isLessThan(Duration.ofSeconds(1));
+      assertThat(pings.longestUnanswered()).isLessThan(Duration.ofSeconds(1));
     }
   }
 

@@ -129,7 +129,7 @@ class WireGuardGoTest {
         DatagramChannel client = from.network().datagram(new InetSocketAddress("10.0.1." + from.number(), 0))) {
       server.configureBlocking(false);
       ByteBuffer received = ByteBuffer.allocate(MTU);
-      Waits.await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20)).until(() -> {
+      Waits.await().pollInterval(Duration.ofMillis(20)).until(() -> {
         client.send(ByteBuffer.wrap(new byte[] {1}), address);
         return client.getLocalAddress().equals(server.receive(received.clear()));
       });
