@@ -2,6 +2,7 @@ package io.swarmd.embed;
 
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -11,11 +12,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A program that has closed its swarms has no resources of them left. */
+@Isolated("looks at the threads and files of the whole process")
 class LeftoversTest {
 
   /**
@@ -40,6 +44,14 @@ class LeftoversTest {
     System.getProperties().stringPropertyNames().forEach(name -> present.add("property " + name));
     present.removeIf(KEPT.asMatchPredicate());
     return present;
+  }
+
+  @Test
+  void nothingIsLeftOfASwarmWhoseDirectoryIsRefused() throws Exception {
+    Path file = Files.createFile(directory.resolve("file"));
+    Set<String> before = present();
+    assertThatThrownBy(Swarm.builder().directory(file)::start).isInstanceOf(IllegalArgumentException.class);
+    assertThat(present()).filteredOn(name -> name.startsWith("/")).isSubsetOf(before);
   }
 
   @ParameterizedTest

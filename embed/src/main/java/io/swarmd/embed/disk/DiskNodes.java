@@ -36,7 +36,7 @@ public final class DiskNodes implements NodeStarter {
   private final SwarmDirectory directory;
   private final NodePlan founder;
   /** For control sockets, because their paths must be short. */
-  private final TemporaryDirectory sockets = TemporaryDirectory.create();
+  private final TemporaryDirectory sockets;
   /** A channel to the first manager, once the swarm can be joined. */
   private final CompletableFuture<Channel> firstManager = new CompletableFuture<>();
   private final Object joining = new Object();
@@ -45,6 +45,7 @@ public final class DiskNodes implements NodeStarter {
   public DiskNodes(Path directory, List<NodePlan> nodes) {
     this.directory = SwarmDirectory.open(directory.toAbsolutePath(), nodes);
     this.founder = nodes.getFirst();
+    this.sockets = TemporaryDirectory.create();
     SharedThreads.take();
   }
 
