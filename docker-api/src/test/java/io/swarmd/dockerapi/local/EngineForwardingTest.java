@@ -1,6 +1,7 @@
 package io.swarmd.dockerapi.local;
 
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.dockerapi.http.HttpEndpoint;
@@ -15,6 +16,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +41,9 @@ class EngineForwardingTest {
     engine = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     engine.bind(UnixDomainSocketAddress.of(directory.resolve("engine")));
     local = LocalEngine.at("unix://" + directory.resolve("engine"));
-    assertThat(abilities()).containsExactlyEntriesOf(Map.of("Builder-Version", "2"));
+    // An Engine has one second for this answer. A busy machine may take longer, and the next ping then asks again.
+    await().pollDelay(Duration.ZERO).ignoreExceptionsInstanceOf(IOException.class)
+        .untilAsserted(() -> assertThat(abilities()).containsExactlyEntriesOf(Map.of("Builder-Version", "2")));
     endpoint = HttpEndpoint.start(List.of(new HttpEndpoint.Listener.Unix(directory.resolve("s"), Optional.empty())),
         new Routes(), Map.of(), new Passage(local));
   }
