@@ -263,7 +263,9 @@ public final class Rebalancer {
         service.getSpec().getAnnotations().getName(), name(newcomer.getNodeId(), view), slot.number(),
         newcomer.getStatus().getErr());
     Set<String> refused = refusals.get(service.getId());
-    if (refused != null && !NodeFitness.losesTasks(view.get(Table.NODE, newcomer.getNodeId()))) {
+    // A move also ends when the old task is lost. That says nothing about the new node.
+    boolean nodeRefused = moving.refused() || TaskStates.terminal(newcomer);
+    if (refused != null && nodeRefused && !NodeFitness.losesTasks(view.get(Table.NODE, newcomer.getNodeId()))) {
       refused.add(newcomer.getNodeId());
       if (TaskStates.unassigned(newcomer)) {
         withoutRoom.computeIfAbsent(newcomer.getNodeId(), node -> new HashSet<>()).add(service.getId());

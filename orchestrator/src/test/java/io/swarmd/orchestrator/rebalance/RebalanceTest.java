@@ -280,6 +280,27 @@ class RebalanceTest {
     assertThat(spread().values()).containsOnly(1L);
   }
 
+  /** The move ends before the scheduler has looked at the new task, so its node has refused nothing. */
+  @Test
+  void aNodeIsNotLeftOutBecauseTheOldTaskWasLost() {
+    given(labelled(2, config(UpdateOrder.STOP_FIRST, 1)), "n1");
+    rig.create(node("n2")).pass(Rebalancer.CALM);
+    Task newcomer = rig.wanted("s").stream().filter(task -> task.getNodeId().equals("n2")).findFirst().orElseThrow();
+    rig.report("t" + newcomer.getSlot(), TaskState.FAILED).settle();
+    assertThat(rig.task(newcomer.getId()).getDesiredState()).isEqualTo(TaskState.REMOVE);
+    Task restarted = rig.wanted("s").stream().filter(task -> task.getNodeId().isEmpty()).findFirst().orElseThrow();
+    rig.update(Table.TASK, restarted.getId(),
+        now -> TestObjects.observed(now, TaskState.ASSIGNED).toBuilder().setNodeId("n1").build());
+    comeToRest();
+    assertThat(spread()).containsExactlyInAnyOrderEntriesOf(Map.of("n1", 1L, "n2", 1L));
+  }
+
+  /** In this history the node of an old task goes down while the new task waits for the scheduler. */
+  @Test
+  void theSpreadIsEvenAfterAMoveWasCutShort() {
+    theSpreadIsFinallyEvenAfterAnyChanges(-739);
+  }
+
   @Test
   void aNewLeaderGoesOnWithTheMove() {
     given(labelled(6, config(UpdateOrder.STOP_FIRST, 1)), "n1", "n2");
