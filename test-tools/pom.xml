@@ -7,12 +7,23 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>test-tools</artifactId>
-  <description>Skips tests whose programs a machine lacks, and sums up a test run.</description>
+  <description>Skips tests whose programs a machine lacks, chooses the seeds of tests, and sums up a test run.</description>
 
   <dependencies>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
+    </dependency>
+    <!-- Modules that have properties bring jqwik themselves, and only the search for seeds needs the launcher. -->
+    <dependency>
+      <groupId>net.jqwik</groupId>
+      <artifactId>jqwik</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.junit.platform</groupId>

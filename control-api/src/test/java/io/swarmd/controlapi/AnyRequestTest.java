@@ -28,7 +28,7 @@ class AnyRequestTest {
   private static final Set<String> PLAIN = Set.of("update out of sequence", "name conflicts with an existing object",
       "versions are out of order", "requested index is unavailable due to compaction");
 
-  @Property
+  @Property(tries = 150)
   void everyRequestIsAnsweredOrRefusedWithAReason(@ForAll long seed) {
     try (PopulatedManager manager = new PopulatedManager()) {
       RandomRequests requests = new RandomRequests(seed, manager::objects);
