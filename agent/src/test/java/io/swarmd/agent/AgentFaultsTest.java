@@ -12,6 +12,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateTaskStatusRequest.TaskStatusUpdate;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.testtools.Seeds;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,21 +23,21 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs one agent with random faults, chosen by seed: managers that fail, hang and lose messages, an agent that crashes at any
- * moment, and tasks that start, end and are removed. To repeat a failed seed, name it in {@link #seeds}.
+ * moment, and tasks that start, end and are removed. {@code -Dsimulation.seed=7} runs a single seed.
  */
 class AgentFaultsTest {
 
   private static final int SEEDS = 300;
   private static final int STEPS = 60;
 
-  static List<Integer> seeds() {
-    return IntStream.rangeClosed(1, SEEDS).boxed().toList();
+  static long[] seeds() {
+    return Seeds.first(SEEDS);
   }
 
   /** The run of one seed. */
@@ -54,7 +55,7 @@ class AgentFaultsTest {
     boolean healed;
     Agent agent;
 
-    Run(int seed) {
+    Run(long seed) {
       environment = new SimulatedEnvironment(seed);
       random = new Random(seed);
       dispatcher = new FakeDispatcher(environment);
@@ -130,7 +131,8 @@ class AgentFaultsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void whatIsWantedRunsOnceAndIsKnown(int seed) {
+  @Tag(Seeds.TAG)
+  void whatIsWantedRunsOnceAndIsKnown(long seed) {
     Run run = new Run(seed);
     for (int i = 0; i < STEPS; i++) {
       run.step();

@@ -9,6 +9,7 @@ import io.swarmd.api.v1.CarriedNetwork;
 import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.testtools.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -94,8 +95,8 @@ class AgentNetworksTest {
     assertThat(executor.networks).hasSize(2);
   }
 
-  static List<Integer> seeds() {
-    return IntStream.rangeClosed(1, SEEDS).boxed().toList();
+  static long[] seeds() {
+    return Seeds.first(SEEDS);
   }
 
   /** A manager whose networks change while streams and sessions break, often between the parts of one update. */
@@ -106,7 +107,7 @@ class AgentNetworksTest {
     final TreeMap<String, Integer> networks = new TreeMap<>();
     long version = 1;
 
-    Teller(int seed) {
+    Teller(long seed) {
       random = new Random(seed);
       remember();
     }
@@ -158,7 +159,8 @@ class AgentNetworksTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void theExecutorKnowsWhatWasTold(int seed) {
+  @Tag(Seeds.TAG)
+  void theExecutorKnowsWhatWasTold(long seed) {
     Teller teller = new Teller(seed);
     start();
     for (int step = 0; step < STEPS; step++) {

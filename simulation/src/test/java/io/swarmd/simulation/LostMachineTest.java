@@ -16,10 +16,12 @@ import io.swarmd.simulation.network.Conditions;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.LogFaults;
+import io.swarmd.testtools.Seeds;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,8 +43,9 @@ class LostMachineTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag(Seeds.TAG)
   void itsTasksAreReplacedInTimeAndNobodyElseCountsAsLost(boolean leaders) {
-    for (int seed = 1; seed <= SEEDS; seed++) {
+    for (long seed : Seeds.first(SEEDS)) {
       start(seed);
       int leader = cluster.leader().orElseThrow().member();
       String lost = leaders ? cluster.leader().orElseThrow().place() : cluster.workers().getFirst().nodeId();
@@ -62,7 +65,7 @@ class LostMachineTest {
     }
   }
 
-  private void start(int seed) {
+  private void start(long seed) {
     environment = new SimulatedEnvironment(seed);
     cluster = new CheckedCluster(environment, WORKERS, LogFaults.NONE).withAgentsOfManagers();
     cluster.network().conditions(Conditions.GOOD);

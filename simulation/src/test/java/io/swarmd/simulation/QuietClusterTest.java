@@ -2,6 +2,7 @@ package io.swarmd.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.testtools.Seeds;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,9 +13,8 @@ import org.junit.jupiter.api.Test;
  */
 class QuietClusterTest {
 
-  private static final long SEED = Long.getLong("simulation.seed", 1);
-
   @Test
+  @Tag(Seeds.TAG)
   void aMonthPasses() {
     QuietCluster.Result month = pass(30, Duration.ofDays(5));
     // The workload may remove nodes. Each that stays needs six certificates of five days.
@@ -33,7 +33,7 @@ class QuietClusterTest {
 
   private static QuietCluster.Result pass(int days, Duration certificates) {
     long began = System.nanoTime();
-    QuietCluster.Result result = QuietCluster.pass(SEED, days, certificates);
+    QuietCluster.Result result = QuietCluster.pass(Seeds.one(1), days, certificates);
     System.out.println(days + " quiet days in " + Duration.ofNanos(System.nanoTime() - began).toSeconds() + " s: " + result);
     assertThat(result.roots()).as("rotations of the root").isGreaterThanOrEqualTo(3);
     assertThat(result.neverCame()).as("nodes removed because they never came").isEqualTo(result.away());

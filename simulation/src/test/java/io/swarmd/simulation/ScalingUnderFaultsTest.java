@@ -16,13 +16,14 @@ import io.swarmd.simulation.machine.TaskBehavior;
 import io.swarmd.simulation.network.Conditions;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.LogFaults;
+import io.swarmd.testtools.Seeds;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -94,12 +95,13 @@ class ScalingUnderFaultsTest {
   }
 
   /** {@code -Dsimulation.seeds=200} takes more. */
-  static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("simulation.seeds", 2));
+  static long[] seeds() {
+    return Seeds.first(2);
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag(Seeds.TAG)
   void itStaysWithinItsBoundsAndSettles(long seed) {
     start(seed, Map.of());
     Random random = new Random(seed);

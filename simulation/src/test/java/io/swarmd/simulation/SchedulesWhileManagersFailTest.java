@@ -15,6 +15,7 @@ import io.swarmd.simulation.network.Conditions;
 import io.swarmd.simulation.observe.Observer;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.LogFaults;
+import io.swarmd.testtools.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,10 +39,10 @@ class SchedulesWhileManagersFailTest {
 
   @Test
   @Tag("looks-after-itself-3")
+  @Tag(Seeds.TAG)
   void eachTimeRunsOnceWhateverManagersDo() {
-    Long alone = Long.getLong("simulation.seed");
     List<String> failures = new ArrayList<>();
-    for (long seed = alone == null ? 1 : alone; seed <= (alone == null ? count() : alone); seed++) {
+    for (long seed : Seeds.first(SEEDS)) {
       try {
         run(seed);
       } catch (AssertionError failure) {
@@ -93,10 +94,6 @@ class SchedulesWhileManagersFailTest {
     }
     assertThat(runs.values()).containsOnly(1);
     assertThat(runs.size()).as("only times whose write was under way are lost").isBetween(minutes / 2, minutes - 3);
-  }
-
-  private static int count() {
-    return Integer.getInteger("simulation.seeds", SEEDS);
   }
 
   private void run(long seed) {

@@ -2,6 +2,7 @@ package io.swarmd.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.testtools.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,13 +23,9 @@ class SimulationTest {
   private static final long SOAK_FROM = 1_000_000;
 
   @Test
+  @Tag(Seeds.TAG)
   void theClusterReachesTheDesiredStateAfterAnyFaults() {
-    Long alone = Long.getLong("simulation.seed");
-    if (alone != null) {
-      run(LongStream.of(alone));
-    } else {
-      run(LongStream.rangeClosed(1, Integer.getInteger("simulation.seeds", SEEDS)));
-    }
+    run(LongStream.of(Seeds.first(SEEDS)));
   }
 
   @Test

@@ -29,6 +29,7 @@ import io.swarmd.simulation.network.Conditions;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.LogFaults;
+import io.swarmd.testtools.Seeds;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -191,12 +192,13 @@ class StickySlotsTest {
     assertThat(cluster.commits().sticky().returns()).isEqualTo(1);
   }
 
-  /** The random workload has few moves, so this one has little else. {@code -Dsticky.seeds=300} runs more. */
+  /** The random workload has few moves, so this one has little else. {@code -Dsimulation.seeds=300} runs more. */
   @Test
+  @Tag(Seeds.TAG)
   void noWriteIsLostWhileNodesAreDrainedUnderFaults() {
     int moves = 0;
     int returns = 0;
-    for (long seed = Long.getLong("sticky.from", 1); seed <= Long.getLong("sticky.seeds", 6); seed++) {
+    for (long seed : Seeds.first(6)) {
       environment = new SimulatedEnvironment(seed);
       cluster = new CheckedCluster(environment, 4, LogFaults.NONE);
       try {
@@ -208,7 +210,9 @@ class StickySlotsTest {
       returns += cluster.commits().sticky().returns();
     }
     System.out.println("sticky slots moved " + moves + " times, and returned " + returns + " times");
-    assertThat(moves).isPositive();
+    if (!Seeds.isOne()) {
+      assertThat(moves).isPositive();
+    }
   }
 
   private void drainUnderFaults(Random random) {

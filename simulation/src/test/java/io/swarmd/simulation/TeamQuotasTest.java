@@ -38,6 +38,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.simulated.LogFaults;
+import io.swarmd.testtools.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Quotas and nodes of teams with the real loops. All the time the cluster's checks hold that no assignment breaks them. */
 class TeamQuotasTest {
@@ -187,8 +188,13 @@ class TeamQuotasTest {
         next -> assertThat(next).startsWith("promote the new version"));
   }
 
+  static long[] seeds() {
+    return Seeds.first(3);
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @MethodSource("seeds")
+  @Tag(Seeds.TAG)
   void quotaHoldsUnderFaultsAndIsUsedUpAfterwards(long seed) {
     environment = new SimulatedEnvironment(seed);
     cluster = new CheckedCluster(environment, 4, LogFaults.NONE);

@@ -26,10 +26,12 @@ import io.swarmd.simulation.network.Conditions;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.LogFaults;
+import io.swarmd.testtools.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -49,10 +51,10 @@ class UpdateWhileMachinesFailTest {
   private Random random;
 
   @Test
+  @Tag(Seeds.TAG)
   void theUpdateIsCompletedWhateverMachinesDo() {
-    Long alone = Long.getLong("simulation.seed");
     List<String> failures = new ArrayList<>();
-    for (long seed = alone == null ? 1 : alone; seed <= (alone == null ? count() : alone); seed++) {
+    for (long seed : Seeds.first(SEEDS)) {
       try {
         run(seed);
       } catch (AssertionError failure) {
@@ -60,10 +62,6 @@ class UpdateWhileMachinesFailTest {
       }
     }
     assertThat(failures).isEmpty();
-  }
-
-  private static int count() {
-    return Integer.getInteger("simulation.seeds", SEEDS);
   }
 
   private void run(long seed) {

@@ -14,6 +14,7 @@ import io.swarmd.simulation.cluster.SimulatedManager;
 import io.swarmd.simulation.machine.TaskBehavior;
 import io.swarmd.simulation.network.Conditions;
 import io.swarmd.store.simulated.LogFaults;
+import io.swarmd.testtools.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Four tasks use half a processor each, and real agents report it. */
 class UsageAcrossLeadersTest {
@@ -95,8 +96,13 @@ class UsageAcrossLeadersTest {
     allAreMeasured();
   }
 
+  static long[] seeds() {
+    return Seeds.first(5);
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @MethodSource("seeds")
+  @Tag(Seeds.TAG)
   void figuresAreRightAgainAfterFaults(long seed) {
     start(seed);
     Random random = new Random(seed);

@@ -20,12 +20,14 @@ import io.swarmd.simulation.network.Conditions;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.LogFaults;
+import io.swarmd.testtools.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -50,10 +52,10 @@ class VersionsAcrossLeadersTest {
   private Random random;
 
   @Test
+  @Tag(Seeds.TAG)
   void noVersionIsLost() {
     int failures = 0;
-    Long alone = Long.getLong("simulation.seed");
-    for (long seed = alone == null ? 1 : alone; seed <= (alone == null ? SEEDS : alone); seed++) {
+    for (long seed : Seeds.first(SEEDS)) {
       start(seed);
       for (int change = 0; change < CHANGES; change++) {
         change();
@@ -66,7 +68,9 @@ class VersionsAcrossLeadersTest {
           .allSatisfy(version -> assertThat(version.getUpdate().getMessage()).startsWith("update rolled back due to failure"));
       failures += takenBack.size();
     }
-    assertThat(failures).as("versions that failed").isPositive();
+    if (!Seeds.isOne()) {
+      assertThat(failures).as("versions that failed").isPositive();
+    }
   }
 
   private static String image(ServiceVersion version) {

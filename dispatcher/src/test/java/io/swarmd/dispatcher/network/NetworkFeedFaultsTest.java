@@ -20,6 +20,7 @@ import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.StoreFixture;
+import io.swarmd.testtools.Seeds;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -46,8 +48,8 @@ class NetworkFeedFaultsTest {
   private static final int TASKS = 25;
   private static final List<TaskState> STATES = List.copyOf(EnumSet.range(TaskState.NEW, TaskState.REMOVE));
 
-  static List<Integer> seeds() {
-    return IntStream.rangeClosed(1, SEEDS).boxed().toList();
+  static long[] seeds() {
+    return Seeds.first(SEEDS);
   }
 
   /** An open stream of a node. */
@@ -56,7 +58,7 @@ class NetworkFeedFaultsTest {
   /** The run of one seed. */
   private static final class Run {
 
-    final int seed;
+    final long seed;
     final SimulatedEnvironment environment;
     final Random random;
     final StoreFixture store;
@@ -65,7 +67,7 @@ class NetworkFeedFaultsTest {
     final Map<String, Reader> readers = new HashMap<>();
     int created;
 
-    Run(int seed) {
+    Run(long seed) {
       this.seed = seed;
       environment = new SimulatedEnvironment(seed);
       random = new Random(seed);
@@ -220,7 +222,8 @@ class NetworkFeedFaultsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void aNodeKnowsWhatItNeeds(int seed) {
+  @Tag(Seeds.TAG)
+  void aNodeKnowsWhatItNeeds(long seed) {
     Run run = new Run(seed);
     IntStream.range(0, NODES).forEach(node -> run.open("node-" + node));
     for (int step = 0; step < STEPS; step++) {

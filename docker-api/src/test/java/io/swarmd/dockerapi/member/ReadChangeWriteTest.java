@@ -12,11 +12,13 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.dockerapi.http.ApiVersion;
 import io.swarmd.dockerapi.object.StoredSpecs;
+import io.swarmd.testtools.Seeds;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,9 +33,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 class ReadChangeWriteTest {
 
-  /** More specs with {@code -Dspecs=1000 -Dspecs.seed=8}. */
+  /** More specs with {@code -Dspecs=1000 -Dsimulation.seed=8}. */
   private static final int SPECS = Integer.getInteger("specs", 8);
-  private static final long SEED = Long.getLong("specs.seed", 7);
+  private static final long SEED = 7;
   private static final String SWAP = "resources { limits { memory_bytes: 64000000 } swap_bytes { value: 1 } "
       + "memory_swappiness { value: 0 } }";
 
@@ -41,7 +43,7 @@ class ReadChangeWriteTest {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = new PopulatedCluster(SEED);
+    cluster = new PopulatedCluster(Seeds.one(SEED));
   }
 
   @AfterAll
@@ -80,20 +82,22 @@ class ReadChangeWriteTest {
 
   @ParameterizedTest
   @MethodSource("versions")
+  @Tag(Seeds.TAG)
   void unchangedSpecStaysTheSame(int minor) throws Exception {
-    Random chance = new Random(SEED);
+    long seed = Seeds.one(SEED);
+    Random chance = new Random(seed);
     for (int number = 0; number < SPECS; number++) {
       ServiceSpec stored = StoredSpecs.service(chance, number % 2 == 0);
-      assertThat(updated(stored, minor, spec -> { })).as("%s of seed %s", number, SEED).isEqualTo(stored);
+      assertThat(updated(stored, minor, spec -> { })).as("%s of seed %s", number, seed).isEqualTo(stored);
       ObjectNode known = GoClient.sendsBack(shown(stored, minor), minor);
-      assertThat(updated(known, minor)).as("%s of seed %s, by a program of then", number, SEED).isEqualTo(stored);
+      assertThat(updated(known, minor)).as("%s of seed %s, by a program of then", number, seed).isEqualTo(stored);
     }
   }
 
   @ParameterizedTest
   @MethodSource("versions")
   void scalingKeepsOtherFields(int minor) throws Exception {
-    ServiceSpec.Builder stored = StoredSpecs.service(new Random(SEED), true).toBuilder();
+    ServiceSpec.Builder stored = StoredSpecs.service(new Random(Seeds.one(SEED)), true).toBuilder();
     stored.getReplicatedBuilder().setReplicas(2);
     ObjectNode spec = GoClient.sendsBack(shown(stored.build(), minor), minor);
     ((ObjectNode) spec.path("Mode").path("Replicated")).put("Replicas", 5);
