@@ -34,6 +34,12 @@ class SimulationTest {
     run(LongStream.range(SOAK_FROM, SOAK_FROM + Integer.getInteger("simulation.seeds", SOAK_SEEDS)));
   }
 
+  /** These seeds failed once. A change of the code may give them other runs, so each cause has a test of its own, too. */
+  @Test
+  void seedsThatFoundSomething() {
+    run(LongStream.of(1_001_252));
+  }
+
   @Test
   void theSameSeedGivesTheSameRun() {
     assertThat(Simulation.run(42)).isEqualTo(Simulation.run(42));

@@ -92,6 +92,10 @@ public final class Disks {
     return new TreeSet<>(disks.keySet());
   }
 
+  boolean isMember(String nodeId) {
+    return isMember.test(nodeId);
+  }
+
   boolean isAttached(String diskId, String nodeId) {
     return disks.containsKey(diskId) && disks.get(diskId).attached.contains(nodeId);
   }

@@ -50,7 +50,8 @@ public final class MachineDisks implements NodeStorage {
     }
     for (VolumeAttachment volume : task.getVolumesList()) {
       String disk = mounted.get(volume.getId());
-      if (disk == null || !disks.isAttached(disk, nodeId)) {
+      // A removed node loses its disks at once, and may start a task before it hears of that.
+      if (disk == null || disks.isMember(nodeId) && !disks.isAttached(disk, nodeId)) {
         observer.violation("task " + task.getId() + " runs on " + nodeId + " without its volume " + volume.getSource());
       }
     }
