@@ -19,8 +19,6 @@ import io.swarmd.api.ListClustersRequest;
 import io.swarmd.api.NodeCAGrpc;
 import io.swarmd.api.NodeCertificateStatusRequest;
 import io.swarmd.api.NodeSpec.Availability;
-import io.swarmd.identity.certificate.CertificateRequest;
-import io.swarmd.identity.certificate.PrivateKeys;
 import io.swarmd.identity.transport.NodeChannels;
 import io.swarmd.raftstore.state.FileTrees;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +44,15 @@ class HostileMessagesTest {
   private static final Duration SHORT = Duration.ofMillis(400);
   private static final Set<Code> CLEAR = Set.of(Code.OK, Code.INVALID_ARGUMENT, Code.NOT_FOUND, Code.INTERNAL,
       Code.PERMISSION_DENIED, Code.DEADLINE_EXCEEDED);
-  private static final byte[] REQUEST = CertificateRequest.create(PrivateKeys.generate());
+  /** A new request would have another length in each run, and the samples depend on it. */
+  private static final byte[] REQUEST = """
+      -----BEGIN CERTIFICATE REQUEST-----
+      MIG5MGICAQAwADBZMBMGByqGSM49AgEGCCqGSM49AwEHA0IABChVFq3mI/7zljET
+      L8PTBOsRdQnc2cVTa58tSO3JAbiM9glOoczX8dRBENzsAAav4hzE4MwGJOd8A4d0
+      5VsQe3+gADAKBggqhkjOPQQDAgNHADBEAiB7ozvKNqy65+m3YQovBQHJPQx9XuRD
+      dj9N9klCwM4aIQIgFLaYofoKkXX7Lj5VI0Wom+QuphCKfGxOgnTN0uVQjgs=
+      -----END CERTIFICATE REQUEST-----
+      """.getBytes(StandardCharsets.US_ASCII);
 
   private static Path base;
   private static LoneManager lone;

@@ -39,7 +39,7 @@ class DamagedTextTest {
   void whatIsGoodIsTaken() {
     for (Reader reader : Reader.values()) {
       if (reader != Reader.PKCS8 && reader != Reader.SEC1) {
-        reader.takeOrRefuse(reader.good());
+        reader.take(reader.good());
       }
     }
   }

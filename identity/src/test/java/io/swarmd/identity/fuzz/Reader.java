@@ -2,7 +2,6 @@ package io.swarmd.identity.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.identity.Cluster;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.certificate.CertificateAuthority;
@@ -13,47 +12,55 @@ import io.swarmd.identity.certificate.Pem;
 import io.swarmd.identity.certificate.PrivateKeys;
 import io.swarmd.identity.certificate.RootCertificates;
 import io.swarmd.identity.file.KeyFile;
-import io.swarmd.identity.lock.KeyLock;
 import io.swarmd.identity.lock.UnlockKey;
-import java.security.KeyPair;
-import java.security.SecureRandom;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.security.PrivateKey;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The parsers of PEM text, each with a valid text. */
 enum Reader {
 
-  REQUEST(CertificateRequest.create(Samples.PAIR), text -> Samples.CLUSTER.authority().issue(
+  REQUEST("request.pem", text -> Samples.AUTHORITY.issue(
       CertificateRequest.parse(text), new NodeSubject("n1", Role.WORKER, "ours"),
-      CertificateAuthority.DEFAULT_EXPIRY, Cluster.NOW)),
-  ROOTS(Samples.CLUSTER.authority().roots().bundle(), text -> RootCertificates.parse(text, Cluster.NOW)),
-  CHAIN(Samples.NODE.chainPem(), text -> NodeCredentials.verified(
-      text, Samples.NODE.key(), Samples.CLUSTER.authority().roots(), Cluster.NOW)),
-  PKCS8(PrivateKeys.toPkcs8(Samples.PAIR.getPrivate()).encode(), Reader::signer),
-  SEC1(PrivateKeys.toSec1(Samples.PAIR).encode(), Reader::signer),
-  CLEAR_KEY_FILE(Samples.KEY_FILE.encode(), text -> KeyFile.parse(text, Optional.empty()).encode()),
-  LOCKED_KEY_FILE(Samples.KEY_FILE.withLock(new KeyLock(Optional.of(Samples.LOCK), 3)).encode(),
-      text -> KeyFile.parse(text, Optional.of(Samples.LOCK)).encode());
+      CertificateAuthority.DEFAULT_EXPIRY, Samples.MADE)),
+  ROOTS("root.pem", text -> RootCertificates.parse(text, Samples.MADE)),
+  CHAIN("node.pem", text -> NodeCredentials.verified(text, Samples.NODE_KEY, Samples.AUTHORITY.roots(), Samples.MADE)),
+  PKCS8("pkcs8.pem", Reader::signer),
+  SEC1("sec1.pem", Reader::signer),
+  CLEAR_KEY_FILE("clear-key-file.pem", text -> KeyFile.parse(text, Optional.empty()).encode()),
+  LOCKED_KEY_FILE("locked-key-file.pem", text -> KeyFile.parse(text, Optional.of(Samples.LOCK)).encode());
 
+  /** The texts are stored, because new keys in each run would turn the same damage into other bytes. They protect nothing. */
   private static final class Samples {
-    static final Cluster CLUSTER = Cluster.named("ours");
-    static final NodeCredentials NODE = CLUSTER.manager("m1");
-    static final KeyPair PAIR = PrivateKeys.generate();
-    static final UnlockKey LOCK = UnlockKey.generate(new SecureRandom());
-    static final KeyFile KEY_FILE = KeyFile.clear(PAIR.getPrivate())
-        .withSecret(KeyFile.DATA_KEY, new byte[32]).withSecret(KeyFile.DATA_KEYS, new byte[80]);
+    static final Instant MADE = Instant.parse("2026-01-01T00:00:00Z");
+    static final CertificateAuthority AUTHORITY =
+        CertificateAuthority.of(RootCertificates.parse(read("root.pem"), MADE), read("root-key.pem"));
+    static final PrivateKey NODE_KEY = PrivateKeys.parse(read("node-key.pem"));
+    static final UnlockKey LOCK = UnlockKey.of(new byte[UnlockKey.BYTES]);
+
+    static byte[] read(String file) {
+      try (InputStream text = Reader.class.getResourceAsStream("/fuzz/" + file)) {
+        return text.readAllBytes();
+      } catch (IOException unreadable) {
+        throw new UncheckedIOException(unreadable);
+      }
+    }
   }
 
   private final byte[] good;
   private final Consumer<byte[]> use;
 
-  Reader(byte[] good, Consumer<byte[]> use) {
-    this.good = good;
+  Reader(String file, Consumer<byte[]> use) {
+    this.good = Samples.read(file);
     this.use = use;
   }
 
   private static void signer(byte[] text) {
-    CertificateAuthority.of(Samples.CLUSTER.authority().roots(), text);
+    CertificateAuthority.of(Samples.AUTHORITY.roots(), text);
   }
 
   byte[] good() {
@@ -68,6 +75,11 @@ enum Reader {
 
   byte[] content() {
     return Pem.parseAll(good).getFirst().content().clone();
+  }
+
+  /** Uses the text as the product would. */
+  void take(byte[] text) {
+    use.accept(text);
   }
 
   /** Uses the text as the product would; fails unless that works, or is refused in one line without its content. */
