@@ -224,9 +224,9 @@ final class Allocation {
   }
 
   private void release(Subject subject, Set<Claim> kept) {
-    for (Claim freed : book.settle(subject, kept)) {
-      Lack.relievedBy(freed).forEach(this::reconsiderAll);
-    }
+    // The hash of a port differs from JVM to JVM. It must not decide who is served first, or a simulation could not be repeated.
+    book.settle(subject, kept).stream().map(Lack::relievedBy).sorted(Comparator.comparing(List::getFirst))
+        .forEach(lacks -> lacks.forEach(this::reconsiderAll));
   }
 
   private void reconsiderAll(String lack) {

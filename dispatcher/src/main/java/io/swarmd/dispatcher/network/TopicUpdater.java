@@ -114,7 +114,8 @@ final class TopicUpdater {
   }
 
   private void removeMissing(Table<?> table, Collection<String> known) {
-    known.stream().filter(id -> view.get(table, id).isEmpty()).forEach(id -> remove(table, id));
+    // The order of these sets changes with each start of the JVM, and a simulation must run alike every time.
+    known.stream().filter(id -> view.get(table, id).isEmpty()).sorted().forEach(id -> remove(table, id));
   }
 
   private void update(Message object) {
