@@ -43,7 +43,7 @@ final class PopulatedCluster implements AutoCloseable {
   private static final JsonMapper MAPPER = new JsonMapper();
   private static final Program PROGRAM = new Program("1.0", "host", "x86_64", "6.1", "Debian", 2, 1, "/state");
 
-  private Random chance;
+  private volatile long seed;
   private final Map<Descriptor, Message> objects = new ConcurrentHashMap<>();
   private final Path directory = Files.createTempDirectory("api");
   private final UnixRequest requests = new UnixRequest(directory.resolve("s"));
@@ -59,7 +59,8 @@ final class PopulatedCluster implements AutoCloseable {
 
   /** Sets all fields that can be set together. */
   void fill(long seed) {
-    chance = new Random(seed);
+    this.seed = seed;
+    Random chance = new Random(seed);
     Stream.of(Service.getDefaultInstance(), Task.getDefaultInstance(), Node.getDefaultInstance(),
         Cluster.getDefaultInstance(), Secret.getDefaultInstance(), Config.getDefaultInstance(), Network.getDefaultInstance(),
         Volume.getDefaultInstance())
@@ -83,7 +84,8 @@ final class PopulatedCluster implements AutoCloseable {
   /** Returns the requested or updated object, and sets some fields in all other responses. */
   private Message answer(String method, Message request, Message empty) {
     FieldDescriptor spec = request.getDescriptorForType().findFieldByName("spec");
-    Message.Builder response = StoredSpecs.any(empty, chance, true).toBuilder();
+    // The number of calls differs from run to run, so an answer must not depend on earlier ones.
+    Message.Builder response = StoredSpecs.any(empty, new Random(seed + method.hashCode()), true).toBuilder();
     for (FieldDescriptor field : response.getDescriptorForType().getFields()) {
       if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && objects.containsKey(field.getMessageType())) {
         if (spec != null) {

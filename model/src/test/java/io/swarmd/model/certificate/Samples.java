@@ -23,7 +23,9 @@ final class Samples {
       2kTmkJIJlQ==
       -----END CERTIFICATE-----
       """;
-  static final String KEY = key("PRIVATE KEY");
+  /** A new key in each run would give properties other samples. */
+  static final String KEY = block("PRIVATE KEY", Base64.getDecoder().decode(
+      "MEECAQAwEwYHKoZIzj0CAQYIKoZIzj0DAQcEJzAlAgEBBCDbZlKnMxNOj9XrH7+gFdMwBP2azinSpGEm26n/kntBOg=="));
 
   private Samples() {}
 
