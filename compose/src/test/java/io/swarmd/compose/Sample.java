@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 /** A folder with Compose files, in src/test/resources/samples. */
 public record Sample(Path folder) {
 
-  private static final Path SAMPLES = Path.of("src/test/resources/samples").toAbsolutePath();
+  /** Surefire and the search for seeds name the module in {@code basedir}. The search runs in another folder. */
+  private static final Path SAMPLES = Path.of(System.getProperty("basedir", ""), "src/test/resources/samples").toAbsolutePath();
   public static final Map<String, String> VARIABLES = Map.of("HOME", "/home/ann", "TOKEN", "abc");
 
   public static List<Sample> all() throws IOException {

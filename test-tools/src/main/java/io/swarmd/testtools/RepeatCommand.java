@@ -18,14 +18,19 @@ final class RepeatCommand {
     return "mvn -q test -pl %s -Dtest='%s#%s' %s".formatted(module(type), name, test.getName(), options);
   }
 
-  /** The class lies in {@code MODULE/target/test-classes}, somewhere below the folder that has {@code .mvn}. */
+  /** The module's path from the root of the project, which has the folder {@code .mvn}. */
   private static String module(Class<?> type) {
-    Path classes = Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()));
-    for (Path root = classes; root != null && classes.endsWith("target/test-classes"); root = root.getParent()) {
+    Path module = moduleFolder(type);
+    for (Path root = module; root != null; root = root.getParent()) {
       if (Files.isDirectory(root.resolve(".mvn"))) {
-        return root.relativize(classes.getParent().getParent()).toString();
+        return root.relativize(module).toString();
       }
     }
     return "MODULE";
+  }
+
+  /** Test classes lie in {@code MODULE/target/test-classes}. */
+  static Path moduleFolder(Class<?> type) {
+    return Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString())).resolve("../..").normalize();
   }
 }
