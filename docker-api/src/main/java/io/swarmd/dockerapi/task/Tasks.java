@@ -3,7 +3,9 @@ package io.swarmd.dockerapi.task;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.ListTasksRequest;
+import io.swarmd.api.Node;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.dockerapi.cluster.Filters;
@@ -14,10 +16,13 @@ import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.dockerapi.object.TaskShapes;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.task.ShownTask;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Routes of tasks, which are read-only. */
 public final class Tasks {
@@ -36,14 +41,14 @@ public final class Tasks {
 
   public void routes(Routes routes) {
     routes.get("/tasks", this::list)
-        .get("/tasks/{id}", call -> Reply.ok(shown(references.task(call.variable("id")))));
+        .get("/tasks/{id}", call -> Reply.ok(shown(references.task(call.variable("id")), new DownNodes(managers))));
   }
 
   /** Adapts a task for docker, which cannot show names of deleted nodes, and has no column for tasks that are being stopped. */
-  static JsonNode shown(Task task) {
+  static JsonNode shown(Task task, Predicate<String> isDown) {
     Task.Builder shown = task.toBuilder();
     ShownTask.removedNode(task).ifPresent(shown::setNodeId);
-    shown.getStatusBuilder().setErr(ShownTask.error(task, Instant.now()));
+    shown.getStatusBuilder().setErr(ShownTask.error(task, isDown, Instant.now()));
     return TaskShapes.TASK.toJson(shown.build());
   }
 
@@ -57,8 +62,9 @@ public final class Tasks {
     filters.get("node").forEach(node -> wanted.addNodeIds(references.node(node).getId()));
     wanted.addAllDesiredStates(filters.choices("desired-state", TaskState.class));
     ArrayNode list = JsonNodeFactory.instance.arrayNode();
+    DownNodes down = new DownNodes(managers);
     managers.control().listTasks(ListTasksRequest.newBuilder().setFilters(wanted).build()).getTasksList()
-        .forEach(task -> list.add(shown(task)));
+        .forEach(task -> list.add(shown(task, down)));
     return Reply.ok(list);
   }
 
@@ -71,6 +77,26 @@ public final class Tasks {
         return reference;
       }
       throw unknown;
+    }
+  }
+
+  /** The nodes that are down, for one request. Most requests need none, so managers are asked at the first question. */
+  static final class DownNodes implements Predicate<String> {
+
+    private final Managers managers;
+    private Set<String> ids;
+
+    DownNodes(Managers managers) {
+      this.managers = managers;
+    }
+
+    @Override
+    public boolean test(String nodeId) {
+      if (ids == null) {
+        ids = managers.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
+            .filter(NodeFitness::down).map(Node::getId).collect(Collectors.toSet());
+      }
+      return ids.contains(nodeId);
     }
   }
 }

@@ -7,6 +7,7 @@ import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Additional information for lists of tasks. Pure. */
 public final class ShownTask {
@@ -34,9 +35,16 @@ public final class ShownTask {
 
   /**
    * The task's error, how far its image has come, or the time when the task will be killed if it is being stopped; empty when
-   * there is none of these.
+   * there is none of these. Nobody knows any of them of a task that has not ended on a node that is down, so it says only that.
+   *
+   * @param isDown takes the id of a node. It may cost a call, so it is asked only about tasks that have something to say.
    */
-  public static String error(Task task, Instant now) {
+  public static String error(Task task, Predicate<String> isDown, Instant now) {
+    String note = note(task, now);
+    return !note.isEmpty() && TaskStates.onAgent(task) && isDown.test(task.getNodeId()) ? "its node is down" : note;
+  }
+
+  private static String note(Task task, Instant now) {
     if (task.getStatus().getErr().isEmpty() && task.getStatus().getState() == TaskState.PREPARING && TaskStates.wanted(task)) {
       return task.getStatus().getMessage().equals(PREPARING) ? "" : task.getStatus().getMessage();
     }

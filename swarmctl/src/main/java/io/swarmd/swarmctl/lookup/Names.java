@@ -6,11 +6,13 @@ import io.swarmd.api.GetNodeRequest;
 import io.swarmd.api.GetServiceRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.Task;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.task.ShownTask;
 import io.swarmd.swarmctl.command.Invocation;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Replaces ids by names, unless the user wants ids. Caches the names. */
@@ -18,6 +20,7 @@ public final class Names {
 
   private final Invocation in;
   private final Map<String, String> known = new HashMap<>();
+  private final Map<String, Optional<Node>> nodes = new HashMap<>();
 
   public Names(Invocation in) {
     this.in = in;
@@ -25,7 +28,22 @@ public final class Names {
 
   /** Returns the node's name from its annotations, else its host name, else its id. */
   public String node(String id) {
-    return resolve(id, () -> of(in.control().getNode(GetNodeRequest.newBuilder().setNodeId(id).build()).getNode()));
+    return resolve(id, () -> findNode(id).map(Names::of).orElse(""));
+  }
+
+  /** Returns whether the node is down. The call that finds its name answers this too. */
+  public boolean isDown(String nodeId) {
+    return findNode(nodeId).filter(NodeFitness::down).isPresent();
+  }
+
+  private Optional<Node> findNode(String id) {
+    return nodes.computeIfAbsent(id, _ -> {
+      try {
+        return Optional.of(in.control().getNode(GetNodeRequest.newBuilder().setNodeId(id).build()).getNode());
+      } catch (StatusRuntimeException gone) {
+        return Optional.empty();
+      }
+    });
   }
 
   /** Learns the names of deleted nodes from their tasks, as managers no longer know them. */

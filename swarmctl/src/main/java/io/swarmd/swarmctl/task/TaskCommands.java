@@ -85,7 +85,7 @@ public final class TaskCommands {
         .wide()
         .column("Image", row -> row.task.getSpec().getContainer().getImage())
         .column("Ports", row -> PortText.published(row.task.getStatus().getPortStatus().getPortsList()))
-        .column("Error", row -> ShownTask.error(row.task, row.now));
+        .column("Error", row -> ShownTask.error(row.task, row.names::isDown, row.now));
     private static final Filters<ListTasksRequest.Filters.Builder, Row> FILTERS = TaskFilters.of(Row::task, Row::names);
 
     private TaskList() {}
@@ -120,7 +120,7 @@ public final class TaskCommands {
       Columns details = Columns.properties().property("ID", task.getId())
           .property("Slot", Long.toUnsignedString(task.getSlot()))
           .property("Service", names.service(task.getServiceId()));
-      status(details, task, in.now());
+      status(details, task, names, in.now());
       waiting.ifPresent(why -> waiting(details, why));
       details.optional("Ports", ports(task.getStatus()));
       details.property("Node", names.node(task.getNodeId()));
@@ -135,14 +135,14 @@ public final class TaskCommands {
       details.print(in.out());
     }
 
-    private static void status(Columns details, Task task, Instant now) {
+    private static void status(Columns details, Task task, Names names, Instant now) {
       TaskStatus status = task.getStatus();
       details.section("Status").property("  Desired State", task.getDesiredState())
           .property("  Last State", status.getState());
       if (status.hasTimestamp()) {
         details.property("  Timestamp", Times.exact(status.getTimestamp()));
       }
-      details.optional("  Message", status.getMessage()).optional("  Error", ShownTask.error(task, now));
+      details.optional("  Message", status.getMessage()).optional("  Error", ShownTask.error(task, names::isDown, now));
       if (status.hasContainer()) {
         ContainerStatus container = status.getContainer();
         details.property("  ContainerID:", container.getContainerId());

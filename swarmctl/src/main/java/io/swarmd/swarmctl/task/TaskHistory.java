@@ -49,7 +49,7 @@ public final class TaskHistory {
     }
 
     String error() {
-      String error = ShownTask.error(task, data.now);
+      String error = ShownTask.error(task, data.names::isDown, data.now);
       boolean cut = !data.wholeErrors && error.length() > SHOWN_ERROR;
       return error.isEmpty() ? "" : '"' + (cut ? error.substring(0, SHOWN_ERROR - 1) + "…" : error) + '"';
     }

@@ -1,9 +1,8 @@
 // Draws the tasks of a node as small squares: full ones run, hollow ones start, pale ones stop, crossed ones have failed.
 
 import {color} from './colors.js';
-import {facts, isDown, taskName} from './facts.js';
+import {facts, isDown, state, taskName} from './facts.js';
 import {swarm} from './swarm.js';
-import {state} from './words.js';
 
 const SIZES = [[20, 12], [100, 8], [400, 6], [Infinity, 4]];
 const GAP = 2;

@@ -6,9 +6,10 @@ import {byName} from './words.js';
 
 const NONE = Object.freeze([]);
 
+const NOT_ENDED = new Set(['assigned', 'accepted', 'preparing', 'ready', 'starting', 'running']);
+
 /** Returns tasks that are on their node, or should be. */
-const ON_NODE = new Set(['assigned', 'accepted', 'preparing', 'ready', 'starting', 'running', 'failed', 'rejected',
-  'orphaned']);
+const ON_NODE = new Set([...NOT_ENDED, 'failed', 'rejected', 'orphaned']);
 
 export const facts = {byNode: new Map(), byService: new Map(), standing: new Map(), colors: new Map(), nodes: [], services: []};
 
@@ -27,6 +28,28 @@ export function isDown(node) {
 
 export function runs(task) {
   return task.state === 'running' && !task.ends && !isDown(swarm.nodes.get(task.node));
+}
+
+/** Whether a task had not ended when its node went down. Nobody knows what it does now. */
+function isOutOfReach(task) {
+  return NOT_ENDED.has(task.state) && swarm.nodes.get(task.node)?.state === 'down';
+}
+
+/** Returns a task's state in a word. */
+export function state(task) {
+  if (isOutOfReach(task)) {
+    return 'unknown';
+  }
+  return task.ends && task.state === 'running' ? 'stopping' : task.state;
+}
+
+/** Returns what went wrong with a task. */
+export function message(task) {
+  if (isOutOfReach(task)) {
+    return 'its node is down';
+  }
+  return [task.error, task.exit ? `exit code ${task.exit}` : ''].filter(text => text && !task.error?.includes('exit code'))
+    .join(', ') || task.error || '';
 }
 
 /** Returns what a task is in the updates of its service: serving, canary, next or kept. */

@@ -2,8 +2,8 @@
 
 import {withKey} from './connection.js';
 import {list, make, show, write} from './dom.js';
-import {taskName} from './facts.js';
-import {ago, clock, state} from './words.js';
+import {state, taskName} from './facts.js';
+import {ago, clock} from './words.js';
 
 const MOST_LINES = 1000;
 const MOST_TASKS = 100;

@@ -3,10 +3,10 @@
 import {draw, under} from './cells.js';
 import {color} from './colors.js';
 import {list, make, set, show, write} from './dom.js';
-import {facts, isDown, taskName, tasksOn} from './facts.js';
+import {facts, isDown, state, taskName, tasksOn} from './facts.js';
 import {fact} from './swarm.js';
 import {usage} from './usage.js';
-import {ago, count, cpus, memory, percent, size, state} from './words.js';
+import {ago, count, cpus, memory, percent, size} from './words.js';
 
 const FEW_NODES = 12;
 const FEW_TASKS = 150;

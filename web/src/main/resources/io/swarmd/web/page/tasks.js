@@ -2,10 +2,10 @@
 
 import {color} from './colors.js';
 import {cells, list, make, set, show, table, write} from './dom.js';
-import {facts, nodeName, role, taskName} from './facts.js';
+import {facts, message, nodeName, role, state, taskName} from './facts.js';
 import {swarm} from './swarm.js';
 import {usage} from './usage.js';
-import {ago, count, moment, percent, rate, size, state} from './words.js';
+import {ago, count, moment, percent, rate, size} from './words.js';
 
 /** Limit of rows in a table; users can search for others. */
 const MOST = 200;
@@ -18,11 +18,6 @@ export function worstFirst(tasks) {
   const place = task => (task.ends ? ORDER.length : (ORDER.indexOf(task.state) + ORDER.length) % ORDER.length);
   return [...tasks].sort((one, other) => place(one) - place(other) || (one.slot ?? 0) - (other.slot ?? 0)
     || (nodeName(one.node) < nodeName(other.node) ? -1 : 1));
-}
-
-function message(task) {
-  return [task.error, task.exit ? `exit code ${task.exit}` : ''].filter(text => text && !task.error?.includes('exit code'))
-    .join(', ') || task.error || '';
 }
 
 function figures(task) {

@@ -60,11 +60,6 @@ export function count(number, one, many = `${one}s`) {
   return `${number.toLocaleString('en')} ${number === 1 ? one : many}`;
 }
 
-/** Returns a task's state as docker shows it. */
-export function state(task) {
-  return task.ends && task.state === 'running' ? 'stopping' : task.state;
-}
-
 const collator = new Intl.Collator(undefined, {numeric: true});
 
 /** Sorts names naturally: w2 before w10. */

@@ -1,0 +1,56 @@
+package io.swarmd.web;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.testtools.Needs;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the page's scripts say of tasks. Node.js runs them. */
+@Tag("longer")
+@Needs("node")
+class TaskWordsTest {
+
+  private static final Path PAGE = Path.of("src/main/resources/io/swarmd/web/page");
+
+  @TempDir private Path folder;
+
+  private String printed(String script) throws IOException {
+    try (Stream<Path> files = Files.list(PAGE)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, folder.resolve(file.getFileName()));
+      }
+    }
+    // Without it, Node.js does not take the scripts for modules.
+    Files.writeString(folder.resolve("package.json"), "{\"type\": \"module\"}");
+    Path main = Files.writeString(folder.resolve("test.js"), script);
+    Process node = new ProcessBuilder("node", main.toString()).redirectErrorStream(true).start();
+    return new String(node.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void nobodyKnowsWhatATaskDoesOnANodeThatIsDown() throws IOException {
+    assertThat(printed("""
+        globalThis.matchMedia = () => ({addEventListener() {}});
+        const {message, state} = await import('./facts.js');
+        const {take} = await import('./swarm.js');
+
+        take({nodes: {up: {state: 'ready'}, down: {state: 'down'}}}, true);
+        for (const task of [
+          {node: 'up', state: 'running', ends: true},
+          {node: 'down', state: 'running', ends: true},
+          {node: 'down', state: 'preparing', error: 'no node has it'},
+          {node: 'down', state: 'failed', ends: true, error: 'it hangs'},
+          {state: 'pending', error: 'no suitable node'}]) {
+          console.log(`${state(task)} (${message(task)})`);
+        }
+        """).lines()).containsExactly("stopping ()", "unknown (its node is down)", "unknown (its node is down)",
+        "failed (it hangs)", "pending (no suitable node)");
+  }
+}
