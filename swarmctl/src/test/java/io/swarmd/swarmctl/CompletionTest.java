@@ -51,6 +51,8 @@ class CompletionTest {
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
       "nod | node",
+      "--v | --version",
+      "node --v | ''",
       "se | service secret",
       "node ins | inspect",
       "svc rollb | rollback",

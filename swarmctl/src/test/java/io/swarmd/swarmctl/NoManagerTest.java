@@ -26,6 +26,17 @@ class NoManagerTest {
   private Path directory;
 
   @ParameterizedTest
+  @ValueSource(strings = {"--version", "-v", "--socket /nowhere --version"})
+  void theVersionNeedsNoManager(String typed) {
+    try (CommandLineFixture line = new CommandLineFixture()) {
+      assertThat(line.shows(typed.split(" "))).startsWith("swarmctl swarmd ").isEqualTo(line.shows("version"));
+      assertThat(line.connectedTo).isNullOrEmpty();
+      assertThat(line.shows("--help")).contains("-v, --version");
+      line.fails("unknown flag: --version", "node", "ls", "--version");
+    }
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"service rm a b c", "service inspect a b", "service scale a=1 b=2", "service logs a b",
       "node drain a b", "node ps a b", "network rm a b", "secret rm a b", "config inspect a b", "task rm a b",
       "task logs a b", "extension rm a b", "node ls", "health", "watch", "cluster join-token worker"})

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 public record CommandPath(Catalogue catalogue, List<Entry> path) {
 
   static final Flag HELP = Flag.toggle("--help", "-h", "show this help");
+  /** Only the program itself has it, so that commands may use these names for other things. */
+  static final Flag VERSION = Flag.toggle("--version", "-v", "print the version");
 
   /** Returns the path as users type it. */
   public String fullName() {
@@ -55,9 +57,9 @@ public record CommandPath(Catalogue catalogue, List<Entry> path) {
         : Examples.of(path.stream().map(Entry::name).collect(Collectors.joining(" ")));
   }
 
-  /** Returns only the flags of this command. */
+  /** Returns only the flags of this command, or of the program itself. */
   public List<Flag> ownFlags() {
-    return command().map(Command::flags).orElse(List.of());
+    return path.isEmpty() ? List.of(VERSION) : command().map(Command::flags).orElse(List.of());
   }
 
   /** Returns all flags that can be used here. */

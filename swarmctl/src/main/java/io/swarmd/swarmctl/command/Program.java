@@ -73,7 +73,13 @@ public final class Program {
           meant(place, stray.get()));
     }
     Parser.Request request = Parser.read(line);
-    if (request.flags().containsKey(CommandPath.HELP.name()) || place.command().isEmpty()) {
+    boolean wantsHelp = request.flags().containsKey(CommandPath.HELP.name());
+    if (place.path().isEmpty() && !wantsHelp
+        && request.flags().getOrDefault(CommandPath.VERSION.name(), List.of("false")).getLast().equals("true")) {
+      run(Parser.locate(place, List.of("version")));
+      return;
+    }
+    if (wantsHelp || place.command().isEmpty()) {
       session.out().print(Help.whole(place));
       stray.map(word -> meant(place, word)).filter(hint -> !hint.isEmpty()).ifPresent(session.out()::println);
       return;

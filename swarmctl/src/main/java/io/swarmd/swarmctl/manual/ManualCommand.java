@@ -63,7 +63,8 @@ public final class ManualCommand {
           "## First steps", examples(top.examples()), "## Commands"));
       catalogue.sections().forEach(section -> blocks.add(table(section.title(), "What it does", section.entries().stream()
           .map(entry -> List.of("[" + entry.name() + "](" + entry.name() + ".md)", escaped(entry.summary()))).toList())));
-      blocks.addAll(List.of("## Flags of every command", flags(catalogue.flags()), "## Exit codes",
+      blocks.addAll(List.of("## Flags", flags(top.ownFlags()),
+          "## Flags of every command", flags(catalogue.flags()), "## Exit codes",
           table("Code", "Meaning", Catalogue.EXIT_CODES.stream()
               .map(code -> List.of(code.line(), escaped(code.does()))).toList())));
       return new Page("README.md", joined(blocks));
@@ -136,7 +137,7 @@ public final class ManualCommand {
       lines.addAll(examples("FIRST STEPS", top.examples()));
       lines.add(".SH COMMANDS");
       top.entries().forEach(entry -> lines.addAll(item(bold(page(top.below(entry))) + "(1)", entry.summary())));
-      lines.addAll(flags(".SH OPTIONS", catalogue.flags()));
+      lines.addAll(flags(".SH OPTIONS", Stream.concat(top.ownFlags().stream(), catalogue.flags().stream()).toList()));
       lines.add(".SH EXIT STATUS");
       Catalogue.EXIT_CODES.forEach(code -> lines.addAll(item(bold(code.line()), code.does())));
       return page(top, lines);
