@@ -32,7 +32,7 @@ final class NetworkReconciler {
   private static final Duration BATCH_DELAY = Duration.ofMillis(10);
   private static final Duration COMPARE_INTERVAL = Duration.ofMinutes(1);
 
-  /** How often to see whether other nodes answer. */
+  /** How often to see whether other nodes answer, and whether a machine without an address has got one. */
   private static final Duration TUNNEL_INTERVAL = Duration.ofSeconds(5);
 
   /** Most refusals of the kernel are temporary. */
@@ -44,6 +44,7 @@ final class NetworkReconciler {
   private static final int MAX_IMAGE_NODES = 100;
 
   private final EventLoop loop;
+  private final UnderlayWatch underlay;
   private final NodeTunnel tunnel;
   private final Overlays overlays;
   private final VirtualIps virtualIps;
@@ -68,9 +69,10 @@ final class NetworkReconciler {
   private boolean retryScheduled;
   private Duration retryDelay = FIRST_RETRY;
 
-  NetworkReconciler(EventLoop loop, NodeTunnel tunnel, Overlays overlays, VirtualIps virtualIps, OpenTasks tasks,
-      IngressLeg ingress, UnclaimedLinks unclaimedLinks, Helpers helpers) {
+  NetworkReconciler(EventLoop loop, UnderlayWatch underlay, NodeTunnel tunnel, Overlays overlays, VirtualIps virtualIps,
+      OpenTasks tasks, IngressLeg ingress, UnclaimedLinks unclaimedLinks, Helpers helpers) {
     this.loop = loop;
+    this.underlay = underlay;
     this.tunnel = tunnel;
     this.overlays = overlays;
     this.virtualIps = virtualIps;
@@ -87,9 +89,13 @@ final class NetworkReconciler {
   void update(NetworksMessage message) {
     incomplete = incomplete.after(message);
     if (!message.getMore()) {
+      boolean sameNodes = state.nodes().equals(incomplete.nodes());
       state = incomplete;
       withdrawals.update(state);
       adoption.begin();
+      if (!sameNodes) {
+        lookForFirstAddress();
+      }
       scheduleWrite();
     }
   }
@@ -171,6 +177,16 @@ final class NetworkReconciler {
   private void watchTunnel() {
     loop.schedule(TUNNEL_INTERVAL, this::watchTunnel);
     Attempt.of("watch the tunnel", () -> warn(tunnel.watch()));
+    lookForFirstAddress();
+  }
+
+  /** Other nodes cannot reach one that has only its loopback address, so that must not wait for the next comparison. */
+  private void lookForFirstAddress() {
+    Attempt.of("find this node's address", () -> {
+      if (underlay.isLoopback() && underlay.findFirstAddress(state.with(imageNodes).nodes().values())) {
+        loop.execute(this::repair);
+      }
+    });
   }
 
   private static void warn(int mended) {

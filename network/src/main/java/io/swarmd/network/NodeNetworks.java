@@ -81,7 +81,8 @@ public final class NodeNetworks implements TaskNetworks {
   /**
    * Takes over the state that an earlier daemon left, without interrupting traffic.
    *
-   * @param address the address to which other nodes send traffic for this node's tasks; read again from time to time
+   * @param address the address to which other nodes send traffic for this node's tasks, or a loopback address while the
+   *     machine has none; read again from time to time
    * @throws RuntimeException with a message for users when another daemon manages networks here, or the kernel refuses a call
    */
   public NodeNetworks(
@@ -90,7 +91,7 @@ public final class NodeNetworks implements TaskNetworks {
     this.names = new KernelNames(nodeId);
     this.helpers = helpers;
     this.own = kernel.own();
-    this.underlay = new UnderlayWatch(address, own);
+    this.underlay = new UnderlayWatch(address, own, () -> changed.run());
     underlay.refresh();
     this.claim = own.claim(CLAIM).orElseThrow(() ->
         new IllegalStateException("another swarmd carries networks on this machine"));
@@ -108,7 +109,7 @@ public final class NodeNetworks implements TaskNetworks {
         new NamespacePool(environment, loop, kernel, overlays, virtualIps, helpers));
     this.ingress = new IngressLeg(own, overlays);
     this.reconciler = new NetworkReconciler(
-        loop, tunnel, overlays, virtualIps, tasks, ingress, new UnclaimedLinks(own), helpers);
+        loop, underlay, tunnel, overlays, virtualIps, tasks, ingress, new UnclaimedLinks(own), helpers);
   }
 
   @Override

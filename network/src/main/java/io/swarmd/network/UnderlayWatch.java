@@ -1,30 +1,47 @@
 package io.swarmd.network;
 
+import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.network.kernel.KernelObject;
 import io.swarmd.network.kernel.NetworkNamespace;
+import io.swarmd.network.overlay.MachineAddresses;
 import io.swarmd.network.overlay.Underlay;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the address and interface to which other nodes send traffic for this node's tasks. When the machine's address changes,
- * the old one stays in use until an interface has the new one.
+ * the old one stays in use until an interface has the new one. A node that never had an address uses the loopback address until
+ * it gets one (data-plane sheet, 2.1).
  */
 final class UnderlayWatch {
 
   private static final Logger log = LoggerFactory.getLogger(UnderlayWatch.class);
 
+  /** That of Ethernet and not of the loopback interface, so that tasks need no other when the machine gets an address. */
+  private static final int LOOPBACK_MTU = 1500;
+
   private final Supplier<IpAddress> address;
   private final NetworkNamespace own;
+  private final Runnable changed;
   private volatile Optional<Underlay> last = Optional.empty();
+  private List<IpAddress> others = List.of();
   private boolean missing;
+  private boolean unreachable;
 
-  /** @param address the configured or detected address of this node */
-  UnderlayWatch(Supplier<IpAddress> address, NetworkNamespace own) {
+  /**
+   * @param address the configured or detected address of this node; a loopback address when there is none
+   * @param changed called when the node has another address than before
+   */
+  UnderlayWatch(Supplier<IpAddress> address, NetworkNamespace own, Runnable changed) {
     this.address = address;
     this.own = own;
+    this.changed = changed;
   }
 
   /** Returns the latest known value. The kernel silently drops packets whose source address the machine does not have. */
@@ -32,13 +49,43 @@ final class UnderlayWatch {
     return last.orElseGet(this::refresh);
   }
 
+  /** Returns whether this node has no address but its loopback address. */
+  boolean isLoopback() {
+    return current().address().isLoopback();
+  }
+
+  /**
+   * Looks for the first address of a node that has only its loopback address. Returns whether there is one now.
+   *
+   * @param nodes those that this node's tasks need
+   */
+  boolean findFirstAddress(Collection<NetworkNode> nodes) {
+    others = nodes.stream().flatMap(node -> IpAddress.parse(node.getDataAddress()).stream())
+        .filter(other -> !other.isLoopback()).sorted().toList();
+    boolean found = !refresh().address().isLoopback();
+    boolean isNeeded = !found && !others.isEmpty();
+    if (isNeeded && !unreachable) {
+      log.warn("this node has no address by which other nodes reach it: tasks do not reach those on other nodes until it has "
+          + "one");
+    }
+    unreachable = isNeeded;
+    return found;
+  }
+
   /** @throws IllegalStateException when no interface has ever had the address */
   Underlay refresh() {
-    IpAddress wanted = address.get();
-    Optional<Underlay> found = Underlay.of(wanted, own.read());
+    IpAddress given = address.get();
+    Set<KernelObject> state = own.read();
+    IpAddress wanted = given.isLoopback() ? insteadOfLoopback(new MachineAddresses(state)).orElse(given) : given;
+    Optional<Underlay> found =
+        wanted.isLoopback() ? Optional.of(new Underlay(wanted, LOOPBACK_MTU)) : Underlay.of(wanted, state);
     if (found.isPresent() && !found.equals(last)) {
-      last.ifPresent(before -> log.info("traffic of tasks comes to {} and no more to {}", wanted, before.address()));
+      Optional<Underlay> before = last;
       last = found;
+      before.ifPresent(old -> {
+        log.info("traffic of tasks comes to {} and no more to {}", wanted, old.address());
+        changed.run();
+      });
     }
     if (found.isEmpty() && last.isPresent() && !missing) {
       log.warn("no interface of this node has the address {} any more: tasks do not reach those on other nodes until one has it",
@@ -47,5 +94,12 @@ final class UnderlayWatch {
     missing = found.isEmpty();
     return last.orElseThrow(() -> new IllegalStateException(
         "no interface of this node has the address " + wanted + ", to which others would send the traffic of its tasks"));
+  }
+
+  /** An address that was in use stays, also when it is lost. Without a default route, only other nodes tell which one serves. */
+  private Optional<IpAddress> insteadOfLoopback(MachineAddresses machine) {
+    Optional<IpAddress> used = last.map(Underlay::address).filter(before -> !before.isLoopback());
+    return used.filter(machine::has)
+        .or(() -> others.stream().flatMap(other -> machine.towards(other).stream()).findFirst()).or(() -> used);
   }
 }

@@ -40,7 +40,7 @@ class NamespacePoolTest {
     kernel.own().addBridge("eth0");
     kernel.own().change(List.of(),
         List.of(new Link("eth0", 1500, Optional.empty(), Optional.empty()), new LinkAddress("eth0", ADDRESS, 24)));
-    UnderlayWatch underlay = new UnderlayWatch(() -> ADDRESS, kernel.own());
+    UnderlayWatch underlay = new UnderlayWatch(() -> ADDRESS, kernel.own(), () -> { });
     underlay.refresh();
     NodeTunnel tunnel = new NodeTunnel(
         environment, "nodeid123", kernel, "tunnel", recorder.helpers().tunnel(), () -> underlay.current().mtu(), () -> { });

@@ -24,6 +24,7 @@ import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.MacAddress;
 import io.swarmd.network.kernel.Neighbour;
+import io.swarmd.network.kernel.Vxlan;
 import io.swarmd.network.mesh.Mesh;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NodeNetworksTest {
@@ -96,6 +98,37 @@ class NodeNetworksTest {
         .anySatisfy(text -> assertThat(text).contains("eth0", "10.0.7.5"))
         .anySatisfy(text -> assertThat(text).contains("eth1", "10.0.8.5"));
     assertThat(networks.open(task(5, Cluster.network(7), Cluster.network(8)))).isSameAs(network);
+  }
+
+  @Test
+  @Tag("data-plane-21")
+  @Tag("data-plane-22")
+  void aNodeWithoutAnAddressCarriesNetworksAndTakesOneWhenAnotherNodeComes() {
+    networks.close();
+    LinkAddress held = new LinkAddress("eth0", ADDRESS, 24);
+    kernel.own().change(List.of(held), List.of());
+    NodeNetworks alone = new NodeNetworks(new RealEnvironment(), "nodeid123", () -> IpAddress.LOOPBACK, kernel,
+        recorder.helpers());
+    started.add(alone);
+    CompletableFuture<Void> told = new CompletableFuture<>();
+    alone.whenDescriptionChanges(() -> told.complete(null));
+    alone.configure(Node.newBuilder().setVXLANUDPPort(4789).build());
+
+    ProcessNetwork network = alone.open(task(5, Cluster.network(7)));
+    assertThat(alone.describe(NodeDescription.getDefaultInstance()).getEngine().getLabelsMap())
+        .containsEntry("swarmd.network", "overlay").containsEntry("swarmd.network.address", "127.0.0.1");
+    assertThat(kernel.open(network.namespace()).links()).extracting(Link::mtu).containsExactly(1450);
+
+    kernel.own().change(List.of(), List.of(held));
+    alone.update(cluster().task(7, "web", "nodeid123", 5, true).task(7, "web", "other", 6, true).message());
+
+    await().untilAsserted(() -> {
+      assertThat(kernel.create(OVERLAY).vxlan("vx0").map(Vxlan::local)).contains(ADDRESS);
+      assertThat(of(kernel.create(OVERLAY), Forwarding.class)).hasSize(1);
+    });
+    assertThat(told).isCompleted();
+    assertThat(alone.describe(NodeDescription.getDefaultInstance()).getEngine().getLabelsMap())
+        .containsEntry("swarmd.network.address", "192.0.2.1");
   }
 
   @Test

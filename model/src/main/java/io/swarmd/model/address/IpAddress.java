@@ -15,6 +15,9 @@ import java.util.stream.IntStream;
  */
 public record IpAddress(long high, long low) implements Comparable<IpAddress> {
 
+  /** {@code 127.0.0.1} */
+  public static final IpAddress LOOPBACK = ofIpv4(0x7F00_0001L);
+
   private static final long MAPPED_PREFIX = 0xFFFF_0000_0000L;
   private static final long IPV4_MASK = 0xFFFF_FFFFL;
   private static final int GROUPS = 8;
@@ -32,6 +35,10 @@ public record IpAddress(long high, long low) implements Comparable<IpAddress> {
 
   public boolean isIpv4() {
     return high == 0 && (low & ~IPV4_MASK) == MAPPED_PREFIX;
+  }
+
+  public boolean isLoopback() {
+    return isIpv4() ? ipv4Bits() >> 24 == 127 : high == 0 && low == 1;
   }
 
   /** The 32 bits of an IPv4 address. */

@@ -67,6 +67,7 @@ public record Peers(String nodeId, Optional<IpAddress> address, boolean ingress,
       case TunnelUse.Nowhere none -> false;
     };
     return IpAddress.parse(tunnelled ? node.getTunnel().getAddress() : node.getDataAddress())
+        .filter(reached -> !reached.isLoopback()) // That node has no address yet, and the packets would come back here.
         .filter(reached -> tunnelled || address.filter(own -> own.isIpv4() == reached.isIpv4()).isPresent())
         .map(reached -> new Target(reached, tunnelled));
   }

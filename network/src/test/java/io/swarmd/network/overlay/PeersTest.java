@@ -48,6 +48,11 @@ class PeersTest {
   }
 
   @Test
+  void nothingIsSentToANodeThatHasOnlyItsLoopbackAddress() {
+    assertThat(tasks(cluster().node("alone", "127.0.0.1", true).task(7, "web", "alone", 5, true).state())).isEmpty();
+  }
+
+  @Test
   void enginesHearEachSubnetByItsOwnNumberAndOtherNodesAllByTheFirst() {
     Peers place = new Peers("me", PLACE.address(), false,
         List.of(new Segment("vx1", 5007, Subnet.parse("10.0.7.0/28").orElseThrow())), NOWHERE);

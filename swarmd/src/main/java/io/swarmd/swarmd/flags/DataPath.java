@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * The address to which other nodes send traffic for this node's tasks: the value of {@code --data-path-addr}, or the address this
- * node is known by, or the one from which it reaches the managers.
+ * node is known by, or the one from which it reaches the managers. A machine that has none of these has its loopback address,
+ * which is enough for a swarm of one node (data-plane sheet, 2.1).
  *
  * @param asked an address, a host or an interface; empty for none
  * @param own the addresses this node listens on or advertises, including wildcards
@@ -23,6 +24,8 @@ public record DataPath(String asked, List<HostAndPort> own) {
 
   /** The value for a node without overlay networks. */
   public static final String OFF = "none";
+
+  private static final String LOOPBACK_INTERFACE = "lo";
 
   public boolean isOff() {
     return asked.equals(OFF);
@@ -36,17 +39,17 @@ public record DataPath(String asked, List<HostAndPort> own) {
    * The address at this moment.
    *
    * @throws InvalidOption when the requested address is not one of this machine
-   * @throws IllegalStateException when none can be found
    */
   public IpAddress address(MachineAddresses machine, Collection<KnownManager> managers) {
     if (!asked.isEmpty()) {
-      return machine.of(asked).or(() -> resolved(asked).filter(machine::has)).orElseThrow(() -> unknown(asked));
+      return machine.of(asked).or(() -> asked.equals(LOOPBACK_INTERFACE) ? Optional.of(IpAddress.LOOPBACK) : Optional.empty())
+          .or(() -> resolved(asked).filter(address -> address.isLoopback() || machine.has(address)))
+          .orElseThrow(() -> unknown(asked));
     }
     Stream<IpAddress> known = own.stream().flatMap(address -> resolved(address.host()).stream()).filter(machine::has);
     Stream<IpAddress> reaching = managers.stream().flatMap(manager -> host(manager).stream())
-        .filter(address -> !isLoopback(address)).flatMap(address -> machine.towards(address).stream());
-    return Stream.concat(known, reaching).findFirst().or(machine::outward).orElseThrow(() -> new IllegalStateException(
-        "no address of this machine was found by which other nodes reach it: give one with --data-path-addr"));
+        .filter(address -> !address.isLoopback()).flatMap(address -> machine.towards(address).stream());
+    return Stream.concat(known, reaching).findFirst().or(machine::outward).orElse(IpAddress.LOOPBACK);
   }
 
   private static Optional<IpAddress> host(KnownManager manager) {
@@ -55,10 +58,6 @@ public record DataPath(String asked, List<HostAndPort> own) {
     } catch (IdentityException odd) {
       return Optional.empty();
     }
-  }
-
-  private static boolean isLoopback(IpAddress address) {
-    return address.isIpv4() ? address.ipv4Bits() >> 24 == 127 : address.high() == 0 && address.low() == 1;
   }
 
   private static Optional<IpAddress> resolved(String host) {

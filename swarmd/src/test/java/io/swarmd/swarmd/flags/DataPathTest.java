@@ -11,6 +11,7 @@ import io.swarmd.network.kernel.Route;
 import io.swarmd.network.overlay.MachineAddresses;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DataPathTest {
@@ -47,8 +48,14 @@ class DataPathTest {
   }
 
   @Test
-  void withoutAnAddressTheMessageNamesTheFlag() {
-    assertThatThrownBy(() -> new Options().dataPath().address(new MachineAddresses(List.of()), List.of()))
-        .hasMessage("no address of this machine was found by which other nodes reach it: give one with --data-path-addr");
+  @Tag("data-plane-21")
+  void aMachineWithoutAnAddressHasItsLoopbackAddress() {
+    assertThat(new Options().dataPath().address(new MachineAddresses(List.of()), List.of())).hasToString("127.0.0.1");
+  }
+
+  @Test
+  void theLoopbackInterfaceIsOneOfThisMachine() {
+    assertThat(found(List.of(), "--data-path-addr", "lo")).isEqualTo("127.0.0.1");
+    assertThat(found(List.of(), "--data-path-addr", "127.0.0.1")).isEqualTo("127.0.0.1");
   }
 }
