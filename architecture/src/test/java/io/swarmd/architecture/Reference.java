@@ -91,6 +91,15 @@ record Reference(Map<String, Set<String>> sections, Map<String, Set<String>> sce
     return has(scenarios, topic, number);
   }
 
+  /** The scenarios that a tag names, each as its page and its number. */
+  Stream<String> scenariosOf(String topic, String number) {
+    return scenarios.keySet().stream().filter(page -> isAbout(page, topic)).map(page -> page + " " + number);
+  }
+
+  Stream<String> allScenarios() {
+    return scenarios.entrySet().stream().flatMap(page -> page.getValue().stream().map(number -> page.getKey() + " " + number));
+  }
+
   private static boolean has(Map<String, Set<String>> byPage, String topic, String... numbers) {
     return byPage.entrySet().stream().filter(page -> isAbout(page.getKey(), topic))
         .anyMatch(page -> Arrays.stream(numbers).anyMatch(page.getValue()::contains));

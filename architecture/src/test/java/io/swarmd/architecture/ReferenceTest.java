@@ -11,10 +11,12 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -80,6 +82,15 @@ class ReferenceTest {
     }
     assertThat(lost).isEmpty();
     assertThat(found).isGreaterThan(500);
+  }
+
+  @Test
+  void everyScenarioIsNamedByATest() {
+    Set<String> named = TEXTS.entrySet().stream().filter(text -> text.getKey().toString().endsWith(".java"))
+        .flatMap(text -> TAG.matcher(text.getValue()).results())
+        .flatMap(tag -> reference.scenariosOf(tag.group(1), tag.group(2))).collect(Collectors.toSet());
+    assertThat(reference.allScenarios().filter(scenario -> !named.contains(scenario)).sorted())
+        .as("give the tag of each to its test, or take it off its page").isEmpty();
   }
 
   /** Also in messages that programs print. */

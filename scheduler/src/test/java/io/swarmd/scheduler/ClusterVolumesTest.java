@@ -103,6 +103,7 @@ class ClusterVolumesTest {
   }
 
   @Test
+  @Tag("scheduling-60")
   void theVolumeIsAskedForInTheSameUnitAsTheTaskIsPlaced() {
     cluster.put(Table.NODE, node("n1")).put(Table.VOLUME, alone("data")).put(Table.TASK, writer("a", "data"));
     assertThat(cluster.proposed()).hasSize(1);
@@ -114,7 +115,17 @@ class ClusterVolumesTest {
   }
 
   @Test
+  @Tag("scheduling-55")
+  void aVolumeForOneNodeThatIsInUseFitsOnNoOther() {
+    cluster.put(Table.NODE, node("n1")).put(Table.VOLUME, volume("data", Scope.SINGLE_NODE, Sharing.ALL));
+    cluster.put(Table.TASK, writer("a", "data")).settle();
+    cluster.put(Table.NODE, node("n2")).put(Table.TASK, writer("b", "data")).settle();
+    assertThat(nodeOf("b")).as("although n2 has fewer tasks").isEqualTo("n1");
+  }
+
+  @Test
   @Tag("cluster-volumes-14")
+  @Tag("scheduling-56")
   void aVolumeThatIsNotSharedHasOneUserAtATime() {
     cluster.put(Table.NODE, node("n1"), node("n2")).put(Table.VOLUME, alone("data"));
     cluster.put(Table.TASK, writer("a", "data"), writer("b", "data")).settle();
@@ -127,6 +138,7 @@ class ClusterVolumesTest {
 
   @Test
   @Tag("cluster-volumes-15")
+  @Tag("scheduling-56")
   void aVolumeForOneWriterHasManyReaders() {
     cluster.put(Table.NODE, node("n1"), node("n2")).put(Table.VOLUME, volume("data", Scope.MULTI_NODE, Sharing.ONE_WRITER));
     cluster.put(Table.TASK, writer("w1", "data"), reader("r1", "data"), reader("r2", "data"), writer("w2", "data")).settle();
@@ -138,6 +150,7 @@ class ClusterVolumesTest {
 
   @Test
   @Tag("cluster-volumes-16")
+  @Tag("scheduling-57")
   void aReadOnlyVolumeIsMountedReadOnly() {
     cluster.put(Table.NODE, node("n1"), node("n2")).put(Table.VOLUME, volume("data", Scope.MULTI_NODE, Sharing.READ_ONLY));
     cluster.put(Table.TASK, writer("w", "data"), reader("r", "data")).settle();
@@ -147,6 +160,7 @@ class ClusterVolumesTest {
 
   @Test
   @Tag("cluster-volumes-18")
+  @Tag("scheduling-59")
   void freeVolumesOfAGroupAreSpread() {
     Volume[] group = Stream.of("v1", "v2", "v3").map(name -> volume(name, Scope.SINGLE_NODE, Sharing.ALL,
         volume -> volume.getSpecBuilder().setGroup("g"))).toArray(Volume[]::new);
@@ -196,6 +210,7 @@ class ClusterVolumesTest {
 
   @Test
   @Tag("cluster-volumes-22")
+  @Tag("scheduling-58")
   void aNodeMustReachTheVolume() {
     Topology a = Topology.newBuilder().putSegments("zone", "a").build();
     Topology b = Topology.newBuilder().putSegments("zone", "b").putSegments("rack", "1").build();

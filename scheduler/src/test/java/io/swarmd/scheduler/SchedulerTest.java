@@ -134,6 +134,17 @@ class SchedulerTest {
   }
 
   @Test
+  @Tag("scheduling-36")
+  void aStreamOfChangesDelaysNoDecision() {
+    cluster.put(Table.NODE, node("n1")).settle();
+    for (int i = 0; i < 75; i++) {
+      cluster.put(Table.TASK, pending("t" + i, "s"));
+      assertThat(cluster.proposed()).hasSize(1);
+      cluster.settle().pass(Duration.ofMillis(40));
+    }
+  }
+
+  @Test
   @Tag("scheduling-37")
   void manyTasksOfOneTransactionAreDecidedTogether() {
     cluster.put(Table.NODE, nodes(10)).put(Table.TASK, pending(200, "s"));

@@ -155,6 +155,7 @@ class VolumeLoopTest {
   }
 
   @Test
+  @Tag("scheduling-61")
   void aVolumeIsAttachedWhereATaskWantsItAndDetachedAfterwards() {
     cluster.put(Table.TASK, task("t", "n1", "data", TaskState.ASSIGNED));
     cluster.put(Table.VOLUME, made("data", on("n1", State.PENDING_PUBLISH))).settle();
@@ -167,6 +168,23 @@ class VolumeLoopTest {
     cluster.put(Table.VOLUME, made("data", on("n1", State.PENDING_UNPUBLISH))).settle();
     assertThat(drivers.takeCalls()).containsExactly("detach storage-of-data from csi-n1");
     assertThat(stored("data").getPublishStatusList()).isEmpty();
+  }
+
+  @Test
+  @Tag("scheduling-62")
+  void anAttachmentThatFailsIsTriedAgainAndUndoesNoOther() {
+    drivers.fail("ControllerPublishVolume", Status.UNAVAILABLE.withDescription("busy"));
+    Volume.Builder shared = made("data", on("n1", State.PENDING_PUBLISH), on("n2", State.PENDING_PUBLISH)).toBuilder();
+    shared.getSpecBuilder().getAccessModeBuilder().setScope(VolumeAccessMode.Scope.MULTI_NODE)
+        .setSharing(VolumeAccessMode.Sharing.ALL);
+    cluster.put(Table.TASK, task("t", "n1", "data", TaskState.ASSIGNED), task("u", "n2", "data", TaskState.ASSIGNED));
+    cluster.put(Table.VOLUME, shared.build()).settle();
+    assertThat(stateOn("n1", "data")).isEqualTo(State.PENDING_PUBLISH);
+    assertThat(stateOn("n2", "data")).isEqualTo(State.PUBLISHED);
+    drivers.takeCalls();
+    cluster.pass(Duration.ofMillis(100)).settle();
+    assertThat(drivers.takeCalls()).containsExactly("attach storage-of-data to csi-n1");
+    assertThat(stateOn("n1", "data")).isEqualTo(State.PUBLISHED);
   }
 
   @Test
@@ -255,6 +273,7 @@ class VolumeLoopTest {
 
   @Test
   @Tag("cluster-volumes-28")
+  @Tag("scheduling-63")
   void aVolumeThatCannotBeDeletedStaysWithTheReason() {
     drivers.fail("DeleteVolume", Status.FAILED_PRECONDITION.withDescription("it has snapshots"));
     cluster.put(Table.VOLUME, made("data").toBuilder().setPendingDelete(true).build()).settle();

@@ -34,6 +34,7 @@ class VolumeEnforcerTest {
   @Test
   @Tag("cluster-volumes-25")
   @Tag("cluster-volumes-24")
+  @Tag("orchestration-87")
   void onlyADrainedVolumeLosesItsTasks() {
     Volume data = Volume.newBuilder().setId("data").build();
     rig.given(SERVICE, node("n1"), data, task("t", "data"), task("other", "logs")).start().settle();

@@ -56,6 +56,7 @@ class StoreProposingTest extends StoreOnHeldLog {
   }
 
   @Test
+  @Tag("scheduling-94")
   void aUnitTooLargeIsRefusedWithItsSizeAndTheOthersGoOn() {
     Service large = Samples.service("large", "n".repeat(1_600_000));
     propose(TERM, Unit.of("large", new Unit.Create<>(Table.SERVICE, large)), creation("small"));
