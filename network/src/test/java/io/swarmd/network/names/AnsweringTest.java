@@ -53,8 +53,10 @@ class AnsweringTest {
 
   private static Optional<Question> question(String name, int type) {
     try {
-      Record asked = Record.newRecord(Name.fromString(name), type, DClass.IN);
-      return Received.read(Message.newQuery(asked).toWire(512)) instanceof Question question
+      Message query = Message.newQuery(Record.newRecord(Name.fromString(name), type, DClass.IN));
+      // The library would draw another id in each run.
+      query.getHeader().setID(4711);
+      return Received.read(query.toWire(512)) instanceof Question question
           ? Optional.of(question) : Optional.empty();
     } catch (TextParseException tooLong) {
       return Optional.empty();

@@ -31,6 +31,8 @@ class ReceivedTest {
   private static Message question() {
     Message message = Message.newQuery(Record.newRecord(Name.fromConstantString("web."), Type.A, DClass.IN));
     message.addRecord(new OPTRecord(1232, 0, 0), Section.ADDITIONAL);
+    // A damaged name may point to these bytes, so a random id would change what the property tries.
+    message.getHeader().setID(4711);
     return message;
   }
 
