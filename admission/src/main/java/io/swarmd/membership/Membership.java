@@ -4,6 +4,9 @@ import io.swarmd.api.Cluster;
 import io.swarmd.api.HealthCheckResponse.ServingStatus;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.TaskStatus;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.authorization.Blacklist;
 import io.swarmd.identity.transport.HostAndPort;
@@ -13,11 +16,14 @@ import io.swarmd.loop.FailureCause;
 import io.swarmd.membership.MembershipException.Reason;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.store.Index;
 import io.swarmd.store.Store;
 import io.swarmd.store.Table;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.group.ManagerGroup.Member;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -47,6 +53,7 @@ public final class Membership implements AutoCloseable {
   private final ManagerGroup group;
   private final HealthProbe probe;
   private final EventLoop loop;
+  private final Instant started;
   private final Deque<Turn<?>> turns = new ArrayDeque<>();
   /** Raft ids of nodes whose join may still be in progress: a retry must not create a second member. */
   private final Map<String, Long> pendingIds = new HashMap<>();
@@ -59,6 +66,7 @@ public final class Membership implements AutoCloseable {
     this.store = store;
     this.group = group;
     this.probe = probe;
+    this.started = environment.now();
     this.loop = environment.newLoop("membership");
   }
 
@@ -85,20 +93,36 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
-   * Removes a node that joined as a manager and cannot be one, and blacklists its certificate. A node that has already registered
-   * is kept. If the write fails, the loop that removes unregistered nodes does it later.
+   * Removes a node that joined as a manager and cannot be one, and blacklists its certificate. A node that was in the cluster
+   * before is kept. If the write fails, the loop that removes unregistered nodes does it later, unless the node has registered.
    */
   public void turnAway(String nodeId) {
     store.update(tx -> {
-      Optional<Node> newcomer = tx.get(Table.NODE, nodeId).filter(node -> !node.hasDescription());
+      Optional<Node> newcomer = tx.get(Table.NODE, nodeId).filter(this::isNewcomer);
       Optional<Cluster> cluster = tx.byName(Table.CLUSTER, "default").stream().findFirst();
       if (newcomer.isPresent() && cluster.isPresent()) {
         tx.update(Table.CLUSTER, Blacklist.add(cluster.get(), newcomer.get(), environment.now()));
+        List.copyOf(tx.find(Index.TASK_BY_NODE, nodeId)).forEach(task -> tx.update(Table.TASK, orphaned(task)));
         tx.delete(Table.NODE, nodeId);
       }
       return newcomer;
     }).thenAccept(newcomer -> newcomer.ifPresent(
         node -> log.info("node {} cannot be a manager of this cluster: it is removed", NodeName.of(node))));
+  }
+
+  /**
+   * An Engine starts its agent and its manager side by side, so it may have registered already. It cannot be promoted, so it has
+   * joined with the managers' token, unless it is older than this manager: then it may be of a swarm that was taken over.
+   */
+  private boolean isNewcomer(Node node) {
+    return !node.hasDescription()
+        || (!node.getDescription().getCanManage() && !WireTime.instant(node.getMeta().getCreatedAt()).isBefore(started));
+  }
+
+  private Task orphaned(Task task) {
+    return task.getStatus().getStateValue() >= TaskState.COMPLETE_VALUE ? task : task.toBuilder()
+        .setStatus(TaskStatus.newBuilder().setTimestamp(WireTime.timestamp(environment.now())).setState(TaskState.ORPHANED)
+            .setMessage("Task belonged to a node that has been deleted")).build();
   }
 
   /** Removes a manager if the quorum allows it. */

@@ -112,7 +112,7 @@ class DockerEngineTest {
     Output refused = engine.join(tokens().getManager(), THERE, swarm.address("m1"));
     assertThat(refused.succeeded()).isFalse();
     assertThat(refused.text()).contains("manager stopped: can't initialize raft node: ", REASON);
-    await("nothing stays of it").atMost(PATIENCE).until(() -> nodes().size() == 2);
+    await("nothing stays of it").atMost(PATIENCE).untilAsserted(() -> assertThat(nodes()).hasSize(2));
 
     assertThat(engine.join(tokens().getWorker(), THERE, swarm.address("m1")).text())
         .contains("This node joined a swarm as a worker.");

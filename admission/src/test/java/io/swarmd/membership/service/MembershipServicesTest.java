@@ -29,6 +29,8 @@ import io.swarmd.api.RaftGrpc;
 import io.swarmd.api.RaftMember;
 import io.swarmd.api.RaftMembershipGrpc;
 import io.swarmd.api.ResolveAddressRequest;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.SimulatedEnvironment;
@@ -158,9 +160,29 @@ class MembershipServicesTest {
     assertThat(store.view().all(Table.NODE)).isEmpty();
     assertThat(store.get(Table.CLUSTER, "c").getBlacklistedCertificatesMap()).containsOnlyKeys("n2");
 
-    store.commit(newcomer.toBuilder().setDescription(NodeDescription.getDefaultInstance()).build());
+    store.commit(newcomer.toBuilder().setDescription(NodeDescription.newBuilder().setCanManage(true)).build());
     joinAsTheOriginal();
     assertThat(store.view().get(Table.NODE, "n2")).as("a worker that somebody promoted").isPresent();
+  }
+
+  /** An Engine starts its agent and its manager side by side. */
+  @Test
+  void anEngineWhoseAgentRegisteredBeforeTheRefusalIsRemovedToo() {
+    Cluster.Builder cluster = Cluster.newBuilder().setId("c");
+    cluster.getSpecBuilder().getAnnotationsBuilder().setName("default");
+    Node engine = Node.newBuilder().setId("n2").setDescription(NodeDescription.newBuilder().setHostname("alpha")).build();
+    store.commit(cluster.build(), engine, Task.newBuilder().setId("t1").setNodeId("n2").build());
+    joinAsTheOriginal();
+    assertThat(store.view().all(Table.NODE)).isEmpty();
+    assertThat(store.get(Table.TASK, "t1").getStatus().getState()).isEqualTo(TaskState.ORPHANED);
+
+    store.commit(engine);
+    environment.runFor(Duration.ofMinutes(1));
+    try (Membership later = new Membership(environment, store.store(), group, new ChannelHealthProbe(address -> channel()))) {
+      later.turnAway("n2");
+      environment.runDue();
+    }
+    assertThat(store.view().get(Table.NODE, "n2")).as("a manager of a swarm that was taken over").isPresent();
   }
 
   @Test
