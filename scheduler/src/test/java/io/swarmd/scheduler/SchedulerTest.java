@@ -47,6 +47,19 @@ class SchedulerTest {
     assertThat(task("a").getStatus().getMessage()).isEqualTo("scheduler assigned task to node");
   }
 
+  /** Such labels make no new version, so the task differs from an earlier one in nothing else. */
+  @Test
+  void aLabelThatAsksForSwarmdCountsForTheNextTask() {
+    cluster.put(Table.SERVICE, service("s", 1)).put(Table.NODE, node("engine"), node("other-engine"));
+    cluster.put(Table.TASK, pending("before", "s")).settle();
+    assertThat(task("before").getNodeId()).isNotEmpty();
+
+    Task.Builder after = pending("after", "s").toBuilder();
+    after.getServiceAnnotationsBuilder().putLabels("swarmd.update", "blue-green");
+    cluster.put(Table.TASK, after.build()).settle();
+    assertThat(errorOf("after")).isEqualTo("swarmd for blue-green updates: no suitable node (no swarmd on 2 nodes)");
+  }
+
   @Test
   @Tag("scheduling-2")
   @Tag("scheduling-3")

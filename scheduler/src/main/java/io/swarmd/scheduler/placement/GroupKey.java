@@ -1,5 +1,6 @@
 package io.swarmd.scheduler.placement;
 
+import io.swarmd.api.Annotations;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.model.container.TaskGpus;
@@ -11,13 +12,14 @@ import java.util.List;
  * spec object, so comparing keys is cheap.
  *
  * @param gpuSlot the slot of a task that may have the GPUs of the one it replaces; else 0
+ * @param service has the labels that ask for certain nodes; some of them change without a new version
  */
 public record GroupKey(String serviceId, long specVersion, TaskSpec spec, List<PortNumber> hostPorts,
-    List<String> networks, long gpuSlot, long taskSet) {
+    List<String> networks, long gpuSlot, long taskSet, Annotations service) {
 
   /** For tasks without GPUs. */
   public GroupKey(String serviceId, long specVersion, TaskSpec spec, List<PortNumber> hostPorts, List<String> networks) {
-    this(serviceId, specVersion, spec, hostPorts, networks, 0, 0);
+    this(serviceId, specVersion, spec, hostPorts, networks, 0, 0, Annotations.getDefaultInstance());
   }
 
   public static GroupKey of(Task task) {
@@ -25,14 +27,15 @@ public record GroupKey(String serviceId, long specVersion, TaskSpec spec, List<P
         .map(attachment -> attachment.getNetwork().getDriverState().getName()).toList();
     return new GroupKey(task.getServiceId(), task.getSpecVersion().getIndex(), task.getSpec(),
         PortNumber.onHost(task.getEndpoint()), networks,
-        TaskGpus.counted(task.getServiceAnnotations()).isEmpty() ? 0 : task.getSlot(), task.getTaskSet());
+        TaskGpus.counted(task.getServiceAnnotations()).isEmpty() ? 0 : task.getSlot(), task.getTaskSet(),
+        task.getServiceAnnotations());
   }
 
   @Override
   public boolean equals(Object other) {
     return other instanceof GroupKey key && serviceId.equals(key.serviceId) && specVersion == key.specVersion
         && gpuSlot == key.gpuSlot && taskSet == key.taskSet && (spec == key.spec || spec.equals(key.spec))
-        && hostPorts.equals(key.hostPorts) && networks.equals(key.networks);
+        && hostPorts.equals(key.hostPorts) && networks.equals(key.networks) && service.equals(key.service);
   }
 
   @Override

@@ -87,7 +87,7 @@ public final class WaitingTasks {
     }
   }
 
-  /** Call this when labels of the service ask for other nodes, and its tasks are removed. Groups do not differ by labels. */
+  /** Call this when labels of the service ask for other nodes, and its tasks are removed. */
   public void forgetGroups(String serviceId) {
     idle.keySet().removeIf(key -> key.serviceId().equals(serviceId));
   }
