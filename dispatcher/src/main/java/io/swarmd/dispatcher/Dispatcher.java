@@ -37,7 +37,6 @@ import io.swarmd.store.Subscription;
 import io.swarmd.store.Table;
 import io.swarmd.store.group.ManagerGroup;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -288,7 +287,7 @@ public final class Dispatcher implements AutoCloseable {
         if (!update.hasStatus()) {
           log.warn("node {} reports task {} without a status", session.nodeId(), update.getTaskId());
         } else if (task.isPresent()) {
-          TaskStatus status = endedBefore(session.since(), task.get(), update.getStatus())
+          TaskStatus status = endedBefore(session, task.get(), update.getStatus())
               ? update.getStatus().toBuilder().setNodeWasAway(true).build() : update.getStatus();
           reports.merge(update.getTaskId(), status, TaskReports::merge);
         }
@@ -299,13 +298,14 @@ public final class Dispatcher implements AutoCloseable {
     /**
      * Whether a task that was last reported as running had ended before the session began, perhaps because its machine failed.
      */
-    private static boolean endedBefore(Instant session, Task stored, TaskStatus reported) {
+    private static boolean endedBefore(NodeRecord session, Task stored, TaskStatus reported) {
       // Only a task that was started can fail, although the report of its start may never have been sent.
       boolean started = stored.getStatus().getStateValue() >= TaskState.STARTING_VALUE
           || stored.getStatus().getStateValue() > TaskState.ASSIGNED_VALUE && reported.getState() == TaskState.FAILED;
-      return started && !TaskStates.terminal(stored)
-          && reported.getStateValue() > TaskState.RUNNING_VALUE
-          && TaskTime.of(stored).filter(session::isAfter).isPresent();
+      // The version holds whatever the clocks of leaders say. The time holds when managers have changed the task since.
+      boolean unheardOf = stored.getMeta().getVersion().getIndex() < session.sinceVersion()
+          || TaskTime.of(stored).filter(session.since()::isAfter).isPresent();
+      return started && !TaskStates.terminal(stored) && reported.getStateValue() > TaskState.RUNNING_VALUE && unheardOf;
     }
 
     /** The volumes that the node has released, or could not release. */

@@ -27,6 +27,7 @@ final class NodeRecord {
   private final String nodeId;
   private final String sessionId;
   private final Instant since;
+  private final long sinceVersion;
   private final Lease lease;
   private final Set<SessionStream> sessionStreams = new LinkedHashSet<>();
   private final Set<TaskStream> taskStreams = new LinkedHashSet<>();
@@ -35,10 +36,11 @@ final class NodeRecord {
   private Timer leaseTimer = () -> {};
   private Optional<Boolean> gossipPortFree = Optional.empty();
 
-  NodeRecord(String nodeId, String sessionId, Instant since, Lease lease, RegistrationLimit limit) {
+  NodeRecord(String nodeId, String sessionId, Instant since, long sinceVersion, Lease lease, RegistrationLimit limit) {
     this.nodeId = nodeId;
     this.sessionId = sessionId;
     this.since = since;
+    this.sinceVersion = sinceVersion;
     this.lease = lease;
     this.limit = limit;
   }
@@ -54,6 +56,11 @@ final class NodeRecord {
   /** When the session began, by this manager's clock. */
   Instant since() {
     return since;
+  }
+
+  /** The version of the store when the session began. */
+  long sinceVersion() {
+    return sinceVersion;
   }
 
   boolean isRegistered() {

@@ -68,8 +68,8 @@ final class Presence {
     Duration timeout = grace.timeout(node, context.environment().now(),
         picked.multipliedBy(context.settings().unknownGraceMultiplier()),
         picked.multipliedBy(context.settings().graceMultiplier()));
-    begin(new NodeRecord(node.getId(), "", context.environment().now(), new Lease(now + timeout.toNanos()),
-        new RegistrationLimit(0, now)));
+    begin(new NodeRecord(node.getId(), "", context.environment().now(), context.store().view().version(),
+        new Lease(now + timeout.toNanos()), new RegistrationLimit(0, now)));
     nodeWrites.submit(node.getId(), NodeStatusChange.leadershipChanged());
   }
 
@@ -99,8 +99,8 @@ final class Presence {
     RegistrationLimit limit =
         registry.find(nodeId).map(NodeRecord::limit).orElseGet(() -> new RegistrationLimit(0, now));
     Lease lease = new Lease(deadline(pick(), context.settings().graceMultiplier()));
-    NodeRecord record =
-        new NodeRecord(nodeId, ObjectId.next(context.environment().random()), context.environment().now(), lease, limit);
+    NodeRecord record = new NodeRecord(nodeId, ObjectId.next(context.environment().random()), context.environment().now(),
+        context.store().view().version(), lease, limit);
     registry.find(nodeId).map(NodeRecord::takeovers).ifPresent(record::takeovers);
     return begin(record);
   }

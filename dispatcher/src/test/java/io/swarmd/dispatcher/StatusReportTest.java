@@ -96,6 +96,16 @@ class StatusReportTest {
     assertThat(fixture.store.view().version()).as("repeated").isEqualTo(version);
   }
 
+  /** The clock of the next leader may be behind as well. */
+  @Test
+  void aTaskThatIsFoundEndedIsMarkedAlthoughTheClockWasSetBack() {
+    fixture.report("n1", session, Map.of("own", Samples.status(TaskState.RUNNING)));
+    fixture.environment.runFor(Duration.ofSeconds(9));
+    fixture.environment.shiftWallClock(Duration.ofHours(-1));
+    fixture.report("n1", fixture.sessionId("n1"), Map.of("own", Samples.status(TaskState.FAILED)));
+    assertThat(fixture.task("own").getStatus().getNodeWasAway()).isTrue();
+  }
+
   /** The machine lost power before the start was reported. A task that could not be prepared is at fault itself. */
   @ParameterizedTest
   @CsvSource({"FAILED, true", "REJECTED, false"})
