@@ -10,6 +10,7 @@ import io.swarmd.orchestrator.startorder.Readiness;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.Collection;
+import java.util.stream.Stream;
 
 /** Decides whether a task that does not run has to wait until somebody changes something. */
 final class BlockedTasks {
@@ -44,9 +45,12 @@ final class BlockedTasks {
         ? view.all(Table.NODE) : view.get(Table.NODE, task.getNodeId()).stream().toList();
   }
 
-  /** Whether a network is missing or full, or another service uses a requested port. */
+  /**
+   * Whether a network is missing or full, or another service uses a requested port. A task of an earlier version waits for the
+   * networks of its service, too (scheduling sheet, 3.2).
+   */
   private static boolean nothingToGive(StoreView view, OwnedResources claims, Service service, Task task) {
-    return task.getSpec().getNetworksList().stream()
+    return Stream.of(task.getSpec(), service.getSpec().getTask()).flatMap(spec -> spec.getNetworksList().stream())
             .anyMatch(wanted -> view.get(Table.NETWORK, wanted.getTarget())
                 .map(network -> full(claims, network)).orElse(true))
         || service.getSpec().getEndpoint().getPortsList().stream()

@@ -14,6 +14,7 @@ import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.orchestrator.startorder.Readiness;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -125,7 +126,7 @@ final class ServiceGoal {
 
   /** An update that is paused or waits for the new task leaves both tasks in a slot. */
   private Optional<String> tooMany() {
-    int most = PAUSED.contains(state()) || UNDER_WAY.contains(state()) ? 2 : 1;
+    int most = PAUSED.contains(state()) || UNDER_WAY.contains(state()) || waitsForOthers() ? 2 : 1;
     return standing.values().stream().filter(tasks -> tasks.size() > most).findFirst()
         .map(tasks -> "has " + tasks.size() + " tasks in one slot: " + describe(tasks));
   }
@@ -134,9 +135,17 @@ final class ServiceGoal {
     if (service.getRollout().hasTrial() ? hasFailed() || waits : PAUSED.contains(state()) || UNDER_WAY.contains(state())) {
       return Optional.empty();
     }
+    if (waitsForOthers()) {
+      return Optional.empty();
+    }
     List<Task> outdated = standing.values().stream().flatMap(List::stream)
         .filter(task -> TaskStates.wanted(task) && dirty(SlotVersions.of(service, task), task)).toList();
     return outdated.isEmpty() ? Optional.empty() : Optional.of("is outdated: " + describe(outdated));
+  }
+
+  /** A node that was paused during an update keeps its old task after that update, until the new one may start. */
+  private boolean waitsForOthers() {
+    return service.getWaitsForOthers() && Readiness.missing(service, view).isPresent();
   }
 
   private boolean dirty(Service service, Task task) {
