@@ -14,8 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
 
 /** Runs nft commands. */
 interface PacketFilter {
@@ -58,6 +58,7 @@ interface PacketFilter {
   final class NftLibrary implements PacketFilter {
 
     private static final int JSON = 1 << 4;
+    private static final int TRIES = 3;
     private static final ReentrantLock ONE_AT_A_TIME = new ReentrantLock();
 
     private static final class Functions {
@@ -101,14 +102,14 @@ interface PacketFilter {
     private static Outcome run(LinuxNamespace namespace, String text, int format) {
       ONE_AT_A_TIME.lock();
       try {
-        return namespace.inside(() -> LowDescriptors.use(() -> run(text, format)));
+        return namespace.inside(() -> run(text, format));
       } finally {
         ONE_AT_A_TIME.unlock();
       }
     }
 
     private static Outcome run(String text, int format) {
-      long context = Functions.NEW.call(0).value();
+      long context = newContext();
       try (Arena arena = Arena.ofConfined()) {
         Functions.KEEP_OUTPUT.call(context);
         Functions.KEEP_ERROR.call(context);
@@ -118,15 +119,32 @@ interface PacketFilter {
         return new Outcome(text(Functions.OUTPUT.call(context).value()),
             result != 0 && error.isBlank() ? "nftables gives no reason" : result == 0 ? "" : error);
       } finally {
-        Functions.FREE.call(context);
+        free(context);
       }
+    }
+
+    /** The library opens its socket with the context. */
+    private static long newContext() {
+      for (int tries = 0; tries < TRIES; tries++) {
+        AtomicLong context = new AtomicLong();
+        if (LowDescriptors.sufficeFor(() -> context.set(Functions.NEW.call(0).value()))) {
+          return context.get();
+        }
+        free(context.get());
+      }
+      throw new KernelRefusal("nftables cannot be used: this process has too many open files and connections", 0);
+    }
+
+    private static void free(long context) {
+      Functions.FREE.call(context);
+      LowDescriptors.keep();
     }
 
     /**
      * File descriptors with low numbers, kept for the library's socket. The library waits for answers by {@code select}, which
      * ends the whole process if the number of the socket is 1,024 or more. A manager with many nodes has that many connections.
      */
-    private static final class LowDescriptors {
+    static final class LowDescriptors {
 
       /** Other threads may take some of the numbers before the library does. */
       private static final int KEPT = 32;
@@ -135,24 +153,25 @@ interface PacketFilter {
 
       private LowDescriptors() {}
 
-      /** Runs work that opens a socket. The caller makes sure that only one thread is here at a time. */
-      static <T> T use(Supplier<T> work) {
+      /**
+       * Runs work that opens a socket, and tells whether the socket has a low number. The kernel hands out the lowest number
+       * that is free, so it has one if most of the kept numbers are still free afterwards. The caller makes sure that only one
+       * thread is here at a time.
+       */
+      static boolean sufficeFor(Runnable opening) {
         keep();
+        int released = FREE.size();
         FREE.forEach(SystemCalls::close);
         FREE.clear();
         try {
-          int next = SystemCalls.open("/dev/null");
-          SystemCalls.close(next);
-          if (next >= TOO_HIGH) {
-            throw new KernelRefusal("nftables cannot be used: this process has too many open files and connections", 0);
-          }
-          return work.get();
+          opening.run();
         } finally {
           keep();
         }
+        return FREE.size() > released / 2;
       }
 
-      private static void keep() {
+      static void keep() {
         while (FREE.size() < KEPT) {
           int descriptor = SystemCalls.open("/dev/null");
           if (descriptor < 0) {

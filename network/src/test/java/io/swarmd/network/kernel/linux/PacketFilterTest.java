@@ -11,11 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that the nftables library and the nft program have the same effect. */
+@Tag("longer")
 class PacketFilterTest {
 
   @RegisterExtension
@@ -55,6 +58,22 @@ class PacketFilterTest {
       assertThat(open.getLast()).isGreaterThan(1024);
       assertThat(filter.change(here, "add table ip two").error()).isEmpty();
       assertThat(filter.list(here, "list table ip two").output()).contains("two");
+    } finally {
+      open.forEach(SystemCalls::close);
+    }
+  }
+
+  /** Connections that arrive at that moment can take all low numbers before the library opens its socket. */
+  @Test
+  void aSocketThatCameTooLateForALowNumberIsNotUsed() {
+    List<Integer> open = new ArrayList<>();
+    try {
+      assertThat(NftLibrary.LowDescriptors.sufficeFor(() -> open.add(SystemCalls.open("/dev/null")))).isTrue();
+      assertThat(NftLibrary.LowDescriptors.sufficeFor(() -> {
+        while (open.getLast() < 1024) {
+          open.add(SystemCalls.open("/dev/null"));
+        }
+      })).isFalse();
     } finally {
       open.forEach(SystemCalls::close);
     }
