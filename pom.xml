@@ -58,8 +58,6 @@
     <!-- Compilers and tests end long before the optimizing compiler pays: a third of the build's processor time was its own.
          -Dtests.jvm.flags= gives long runs all of the JVM. -->
     <tests.jvm.flags>-XX:TieredStopAtLevel=1</tests.jvm.flags>
-    <!-- Modules whose tests have real processes, elections and Engines on busy machines set 1. What fails twice is wrong. -->
-    <tests.reruns>0</tests.reruns>
     <protobuf.version>4.36.2</protobuf.version>
     <grpc.version>1.85.1</grpc.version>
     <protoc-gen-grpc.version>1.83.0</protoc-gen-grpc.version>
@@ -85,10 +83,14 @@
     <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
     <os-maven-plugin.version>1.7.1</os-maven-plugin.version>
     <protobuf-maven-plugin.version>0.6.1</protobuf-maven-plugin.version>
-    <!-- The long runs are asked for: -Dgroups=soak -DexcludedGroups= -->
-    <excludedGroups>soak</excludedGroups>
-    <!-- Modules with Docker Engines, faults and the commands of the docs take it for their skipTests: see the profile longer. -->
+    <!-- The longer tests run with -Plonger, the soaks with -Dgroups=soak -DexcludedGroups= -->
+    <excludedGroups>longer,soak</excludedGroups>
+    <!-- In the quick run a test fails if it asks for root or a program: that run is the same on every machine. -->
+    <tests.quick>true</tests.quick>
+    <tests.report-suffix/>
+    <!-- Modules that have only longer tests use the first as their skipTests, and empty the second: their tests need no tag. -->
     <longer.skip>true</longer.skip>
+    <longer.groups>longer</longer.groups>
     <skipTests>false</skipTests>
     <!-- The line that says how many tests ran. -->
     <test-summary.skip>${skipTests}</test-summary.skip>
@@ -96,17 +98,41 @@
     <program>false</program>
     <program.start-up-cache>none</program.start-up-cache>
     <!-- Without its start-up cache a program works, but starts slowly. -->
-    <start-up-cache.skip>false</start-up-cache.skip>
+    <start-up-cache.skip>true</start-up-cache.skip>
   </properties>
 
   <profiles>
     <profile>
-      <!-- What takes longer, alone: the other modules have had their tests. -->
+      <id>maven-on-an-older-jdk</id>
+      <activation>
+        <jdk>(,25)</jdk>
+      </activation>
+      <properties>
+        <maven.compiler.fork>true</maven.compiler.fork>
+        <maven.compiler.executable>${maven.multiModuleProjectDirectory}/.mvn/javac</maven.compiler.executable>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A build without tests is made to run the programs. -->
+      <id>programs</id>
+      <activation>
+        <property><name>skipTests</name></property>
+      </activation>
+      <properties>
+        <start-up-cache.skip>false</start-up-cache.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The tests that the quick run leaves out. Many of them start the programs. -->
       <id>longer</id>
       <properties>
         <longer.skip>false</longer.skip>
-        <skipTests>true</skipTests>
-        <test-summary.skip>false</test-summary.skip>
+        <groups>${longer.groups}</groups>
+        <excludedGroups>soak</excludedGroups>
+        <tests.quick>false</tests.quick>
+        <!-- A class can have tests in both runs, and each run keeps its report. -->
+        <tests.report-suffix>longer</tests.report-suffix>
+        <start-up-cache.skip>false</start-up-cache.skip>
       </properties>
     </profile>
     <profile>
@@ -126,6 +152,8 @@
       </activation>
       <properties>
         <longer.skip>false</longer.skip>
+        <excludedGroups>soak</excludedGroups>
+        <tests.quick>false</tests.quick>
       </properties>
     </profile>
     <profile>
@@ -135,6 +163,8 @@
       </activation>
       <properties>
         <longer.skip>false</longer.skip>
+        <excludedGroups>soak</excludedGroups>
+        <tests.quick>false</tests.quick>
       </properties>
     </profile>
   </profiles>
@@ -349,27 +379,6 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-clean-plugin</artifactId>
           <version>3.5.0</version>
-          <executions>
-            <execution>
-              <!-- A cache of an earlier build would start the program with classes of then. -->
-              <id>old-start-up-cache</id>
-              <phase>prepare-package</phase>
-              <goals>
-                <goal>clean</goal>
-              </goals>
-              <configuration>
-                <excludeDefaultDirectories>true</excludeDefaultDirectories>
-                <filesets>
-                  <fileset>
-                    <directory>${project.build.directory}/start</directory>
-                    <includes>
-                      <include>*.aot</include>
-                    </includes>
-                  </fileset>
-                </filesets>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -406,10 +415,6 @@
         <configuration>
           <parameters>true</parameters>
           <proc>full</proc>
-          <compilerArgs>
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-          </compilerArgs>
         </configuration>
       </plugin>
       <plugin>
@@ -417,10 +422,11 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <argLine>${swarmd.jvm.flags} ${tests.jvm.flags} -Xmx2g -XX:+UseSerialGC</argLine>
+          <argLine>${swarmd.jvm.flags} ${tests.jvm.flags} -Xmx2g -XX:+UseSerialGC -XX:+UseTransparentHugePages -XX:-UsePerfData</argLine>
           <trimStackTrace>false</trimStackTrace>
-          <rerunFailingTestsCount>${tests.reruns}</rerunFailingTestsCount>
+          <reportNameSuffix>${tests.report-suffix}</reportNameSuffix>
           <systemPropertyVariables>
+            <tests.quick>${tests.quick}</tests.quick>
             <jqwik.reporting.onlyfailures>true</jqwik.reporting.onlyfailures>
             <!-- Tests that begin to log at the same moment are no news. -->
             <slf4j.internal.verbosity>ERROR</slf4j.internal.verbosity>
@@ -440,6 +446,9 @@
             <configuration>
               <skipTests>${start-up-cache.skip}</skipTests>
               <test>StartUpCache</test>
+              <groups>start-up-cache</groups>
+              <!-- The summary of a run counts tests alone. -->
+              <reportsDirectory>${project.build.directory}/start-up-cache-reports</reportsDirectory>
               <redirectTestOutputToFile>true</redirectTestOutputToFile>
               <systemPropertyVariables>
                 <test.log>${project.build.directory}/start-up-cache.log</test.log>

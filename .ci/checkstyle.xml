@@ -50,7 +50,7 @@
   <!-- These are programs, and tests start some. Who starts a manager by hand reads its warning there, not in the log. -->
   <module name="SuppressionSingleFilter">
     <property name="id" value="print"/>
-    <property name="files" value="[\\/](bench|swarmctl|examples|test|test-tools)[\\/]|ManagerLauncher"/>
+    <property name="files" value="[\\/](bench|bin|swarmctl|examples|test|test-tools)[\\/]|ManagerLauncher"/>
   </module>
   <!-- The replicated log and the processes of tasks lie below loop and wait in real time. -->
   <module name="SuppressionSingleFilter">

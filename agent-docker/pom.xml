@@ -9,10 +9,6 @@
   <artifactId>agent-docker</artifactId>
   <description>Runs the tasks of one node as containers of a Docker Engine.</description>
 
-  <properties>
-    <tests.reruns>1</tests.reruns>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.swarmd</groupId>

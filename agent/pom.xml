@@ -9,10 +9,6 @@
   <artifactId>agent</artifactId>
   <description>Runs the tasks of one node.</description>
 
-  <properties>
-    <tests.reruns>1</tests.reruns>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.swarmd</groupId>

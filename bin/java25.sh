@@ -25,11 +25,25 @@ swarmd_built() {
   JAR=${jars[0]}
   CACHE=$start/$module.aot
   [ -r "$JAR" ] || swarmd_not_built "$module" || return 1
+  if ! swarmd_cache_fits "$module"; then
+    CACHE=$start/none
+    [ ! -t 2 ] || echo "$module starts slowly without a start-up cache for this build: 'mvn -q package -DskipTests' makes one." >&2
+  fi
   JAVA=
   [ ! -r "$start/java" ] || read -r JAVA < "$start/java"
   if [ ! -x "$JAVA" ] || [ "${JAVA_HOME:-${JAVA%/bin/java}}" != "${JAVA%/bin/java}" ]; then
     swarmd_find_java
   fi
+}
+
+# Whether a program of the checkout has a start-up cache that no jar is newer than. Java does not check that: with an old cache it
+# would run the classes of an earlier build.
+swarmd_cache_fits() {
+  local cache=$root/$1/target/start/$1.aot jar
+  [ -r "$cache" ] || return 1
+  for jar in "$root/$1/target/$1"-[0-9]*.jar "$root/$1/target/lib"/*.jar; do
+    [ ! "$jar" -nt "$cache" ] || return 1
+  done
 }
 
 swarmd_java_version() {
@@ -41,7 +55,7 @@ swarmd_find_java() {
   local candidate version
   for candidate in "${JAVA_HOME:+$JAVA_HOME/bin/java}" "$(command -v java || true)" \
       /usr/lib/jvm/*25*/bin/java /usr/lib/jvm/*/bin/java /opt/*25*/bin/java "$HOME"/.sdkman/candidates/java/*/bin/java \
-      /Library/Java/JavaVirtualMachines/*/Contents/Home/bin/java; do
+      "$HOME"/.jdks/*/bin/java /Library/Java/JavaVirtualMachines/*/Contents/Home/bin/java; do
     [ -n "$candidate" ] && [ -x "$candidate" ] || continue
     # The release file beside a JDK tells its version without starting it.
     version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$(dirname "$(dirname "$(readlink -f "$candidate")")")/release" 2>/dev/null)

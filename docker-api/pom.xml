@@ -9,10 +9,6 @@
   <artifactId>docker-api</artifactId>
   <description>The HTTP API of Docker Engine, for the docker command line.</description>
 
-  <properties>
-    <tests.reruns>1</tests.reruns>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.swarmd</groupId>

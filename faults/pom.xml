@@ -66,8 +66,8 @@
   </build>
 
   <properties>
-    <tests.reruns>1</tests.reruns>
     <skipTests>${longer.skip}</skipTests>
+    <longer.groups/>
     <!-- Of the soak: -Dgroups=soak -DexcludedGroups= -Dfaults.minutes=15 -->
     <faults.minutes>10</faults.minutes>
     <faults.managers>5</faults.managers>

@@ -10,8 +10,8 @@
   <description>The commands of the documentation, run as they stand.</description>
 
   <properties>
-    <tests.reruns>1</tests.reruns>
     <skipTests>${longer.skip}</skipTests>
+    <longer.groups/>
   </properties>
 
   <dependencies>

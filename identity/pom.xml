@@ -9,10 +9,6 @@
   <artifactId>identity</artifactId>
   <description>Certificates, key files, TLS, callers and roles, the client half of joining.</description>
 
-  <properties>
-    <tests.reruns>1</tests.reruns>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.swarmd</groupId>

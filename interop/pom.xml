@@ -10,8 +10,8 @@
   <description>Stock Docker Engines and browsers with our managers, our agent and our command line.</description>
 
   <properties>
-    <tests.reruns>1</tests.reruns>
     <skipTests>${longer.skip}</skipTests>
+    <longer.groups/>
   </properties>
 
   <dependencies>

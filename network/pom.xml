@@ -9,10 +9,6 @@
   <artifactId>network</artifactId>
   <description>Carries the traffic of one node's tasks: overlay networks, virtual IPs, names and published ports.</description>
 
-  <properties>
-    <tests.reruns>1</tests.reruns>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.swarmd</groupId>

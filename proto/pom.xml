@@ -78,6 +78,51 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- All modules wait for this code, and this compiler is quicker at it. It runs inside Maven, on Java 17 too. -->
+            <id>generated-code</id>
+            <phase>process-sources</phase>
+            <goals>
+              <goal>compile</goal>
+            </goals>
+            <configuration>
+              <compilerId>eclipse</compilerId>
+              <compileSourceRoots>
+                <root>${project.build.directory}/generated-sources/protobuf/java</root>
+                <root>${project.build.directory}/generated-sources/protobuf/grpc-java</root>
+              </compileSourceRoots>
+              <release>17</release>
+              <proc>none</proc>
+              <showWarnings>false</showWarnings>
+            </configuration>
+          </execution>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.build.sourceDirectory}</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
+        <dependencies>
+          <dependency>
+            <groupId>org.codehaus.plexus</groupId>
+            <artifactId>plexus-compiler-eclipse</artifactId>
+            <!-- Debian's Maven 3.8 cannot load later versions. -->
+            <version>2.13.0</version>
+          </dependency>
+          <dependency>
+            <groupId>org.eclipse.jdt</groupId>
+            <artifactId>ecj</artifactId>
+            <version>3.46.100</version>
+          </dependency>
+        </dependencies>
+      </plugin>
     </plugins>
   </build>
 </project>

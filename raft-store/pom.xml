@@ -9,10 +9,6 @@
   <artifactId>raft-store</artifactId>
   <description>The replicated log on Apache Ratis, sealed, with RocksDB state; what managers of Docker Engines keep on disk.</description>
 
-  <properties>
-    <tests.reruns>1</tests.reruns>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.swarmd</groupId>

@@ -10,7 +10,6 @@
   <description>The daemon.</description>
 
   <properties>
-    <tests.reruns>1</tests.reruns>
     <program>true</program>
     <program.start-up-cache>package</program.start-up-cache>
   </properties>
@@ -205,10 +204,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-clean-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

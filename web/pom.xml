@@ -9,10 +9,6 @@
   <artifactId>web</artifactId>
   <description>The live page of a swarm, for browsers.</description>
 
-  <properties>
-    <tests.reruns>1</tests.reruns>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.swarmd</groupId>

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs one agent with random faults, chosen by seed: managers that fail, hang and lose messages, an agent that crashes at any
  * moment, and tasks that start, end and are removed. {@code -Dsimulation.seed=7} runs a single seed.
  */
+@Tag("longer")
 class AgentFaultsTest {
 
   private static final int SEEDS = 300;

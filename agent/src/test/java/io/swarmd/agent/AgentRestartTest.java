@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the agent with real threads, a real disk and real processes. */
 @Timeout(TEST_SECONDS)
+@Tag("longer")
 class AgentRestartTest {
 
   private final Environment environment = new RealEnvironment();

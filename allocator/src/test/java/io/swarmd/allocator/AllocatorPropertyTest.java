@@ -42,6 +42,8 @@ import net.jqwik.api.Tag;
  * Random histories: objects change, proposals are late, fail or get lost, the leader changes, and time passes in which nodes hold
  * released addresses.
  */
+@org.junit.jupiter.api.Tag("longer")
+@Tag("longer")
 class AllocatorPropertyTest {
 
   private static final int STEPS = 150;

@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /** Whatever stands where, a file is read, or each error names its place. */
+@Tag("longer")
 class AnyFilePropertyTest {
 
   private static final List<String> VALUES = List.of("", "null", "''", "text", "5", "-1", "1.5", "true", "yes", "2024-01-02",

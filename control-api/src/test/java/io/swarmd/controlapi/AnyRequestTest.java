@@ -15,11 +15,13 @@ import java.util.Optional;
 import java.util.Set;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /**
  * Any request gets a response or an error with a reason, and errors change nothing. More tries with
  * {@code -Djqwik.tries.default=20000}.
  */
+@Tag("longer")
 class AnyRequestTest {
 
   private static final int REQUESTS = 20;

@@ -140,6 +140,7 @@ class DriverTest {
   }
 
   @Test
+  @Tag("longer")
   void aDriverThatHangsFailsItsCallInTime() throws IOException {
     store.hang("CreateVolume");
     try (FolderDriver running = start(FolderDriver.Settings.of("n1"));

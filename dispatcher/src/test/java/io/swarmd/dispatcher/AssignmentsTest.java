@@ -325,6 +325,7 @@ class AssignmentsTest {
   }
 
   @Test
+  @Tag("longer")
   void aThousandNodesOfFiftyTasksAreEachToldOnlyTheirOwn() {
     List<RecordingOutlet<AssignmentsMessage>> outlets = new ArrayList<>();
     for (int node = 0; node < 1_000; node++) {

@@ -30,9 +30,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A thousand nodes and fifty thousand tasks on real threads. Heartbeats must be answered in time under load. */
+@Tag("longer")
 class DispatcherLoadTest {
 
   private static final int NODES = 1_000;

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What an Engine gets from the registry while the parts come from other nodes. */
 @Timeout(TEST_SECONDS)
+@Tag("longer")
 class LoopbackRegistryTest {
 
   private static final int SIZE = 1_000_000;
@@ -229,6 +230,7 @@ class LoopbackRegistryTest {
 
   /** The reader and the fetching thread both create the file. */
   @Test
+  @Tag("longer")
   void aPartCanBeReadRightAfterItWasAskedFor() throws Exception {
     String small = TestImage.digest(image.layers.getLast());
     Manifest manifest = image.platform();

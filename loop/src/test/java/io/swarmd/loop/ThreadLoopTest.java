@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -50,6 +51,7 @@ class ThreadLoopTest {
   }
 
   @Test
+  @Tag("longer")
   void aLoopThatFallsAsleepMissesNoTask() {
     EventLoop other = new RealEnvironment().newLoop("other");
     pass(100_000, loop, other);

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Three nodes of one cluster, of which the first has an image. */
 @Timeout(120)
+@Tag("longer")
 class DirectImagesTest {
 
   private static final int BYTES = 20_000_000;

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A network that Docker Engines encrypt, which this node does not support. */
+@Tag("longer")
 class EncryptedNetworkTest extends CarryingMachines {
 
   @Test

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests what happens to connections and datagram flows when tasks, nodes and daemons disappear. */
+@Tag("longer")
 class LastingTrafficTest extends CarryingMachines {
 
   @Test

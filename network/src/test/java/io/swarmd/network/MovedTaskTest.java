@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A task whose addresses move to another node. */
+@Tag("longer")
 class MovedTaskTest extends CarryingMachines {
 
   @Test

@@ -10,9 +10,11 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Machines whose network has a small MTU, as is common in VPNs. */
+@Tag("longer")
 class NarrowNetworkTest extends CarryingMachines {
 
   private static final int NARROW = 1280;

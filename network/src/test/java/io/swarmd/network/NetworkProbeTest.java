@@ -12,9 +12,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests of the ways between tasks, with packets of the real kernel. */
+@Tag("longer")
 class NetworkProbeTest extends CarryingMachines {
 
   private static final String DROP = """

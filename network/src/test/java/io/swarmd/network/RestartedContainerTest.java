@@ -10,11 +10,13 @@ import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.NetworkNamespace;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A daemon in a container gets a new network namespace at each start, while the namespaces it created may remain. */
+@Tag("longer")
 class RestartedContainerTest extends CarryingMachines {
 
   /** Returns the node as its managers see it, with an address in the ingress network. */

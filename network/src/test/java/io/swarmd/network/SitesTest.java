@@ -15,6 +15,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Nodes behind routers with NAT. Nodes 1 to 3 are on the common network, so that all others reach them. Most tests only wait. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("longer")
 class SitesTest extends TunnelMachines {
 
   private Site site(int number) {

@@ -18,9 +18,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Pre-created namespaces in the real kernel, with outside connections. */
+@Tag("longer")
 class SpareTrafficTest extends CarryingMachines {
 
   private static final int AT_ONCE = 50;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that tasks on two machines reach each other, and services by their virtual IPs. */
+@Tag("longer")
 class TrafficTest extends CarryingMachines {
 
   @Test

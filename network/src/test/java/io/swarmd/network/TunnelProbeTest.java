@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests of the way to a task behind a router, through encrypted tunnels. */
+@Tag("longer")
 class TunnelProbeTest extends TunnelMachines {
 
   private NetworkProbeResult probe(Network network, int from, int to) throws IOException {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Traffic in encrypted networks, within one site. */
+@Tag("longer")
 class TunnelTrafficTest extends TunnelMachines {
 
   private static final int IPV4_AND_UDP_BYTES = 28;

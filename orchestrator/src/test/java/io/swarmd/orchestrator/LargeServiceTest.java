@@ -13,9 +13,11 @@ import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.work.Worklist;
 import io.swarmd.store.Table;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A service with many more tasks than may be in flight. */
+@Tag("longer")
 class LargeServiceTest {
 
   private static final int MANY = 3 * Worklist.MAX_FLIGHTS_OF_SERVICE;

@@ -112,6 +112,7 @@ class LeaderChangeTest {
 
   @Property(tries = 15)
   @Tag("convergence")
+  @Tag("longer")
   void theDesiredStateIsReachedDespiteLeaderChanges(@ForAll long seed) {
     environment = new SimulatedEnvironment(seed);
     SimulatedGroup group = new SimulatedGroup(environment, 3, LogFaults.WILD);

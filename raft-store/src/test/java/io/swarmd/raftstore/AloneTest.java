@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A manager continues without the majority it lost (identity sheet, 13, "Force new cluster"). */
+@Tag("longer")
 class AloneTest {
 
   private static final long NEW_ID = 0xf0;

@@ -19,10 +19,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All tests here would fail if they had to wait for an election timeout. */
+@Tag("longer")
 class EarlyElectionTest {
 
   private static final Duration TOO_LATE = PATIENCE.multipliedBy(3);

@@ -19,10 +19,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses a small in-memory file system as a full disk. Only root may mount it; the test is skipped for other users. */
+@Tag("longer")
 class FullDiskTest {
 
   private static final int VALUE_BYTES = 100_000;

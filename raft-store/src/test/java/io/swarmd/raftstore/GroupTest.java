@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Managers join, leave, change their address and transfer leadership. */
+@Tag("longer")
 class GroupTest {
 
   @TempDir Path root;

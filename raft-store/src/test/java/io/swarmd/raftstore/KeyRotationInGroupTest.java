@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The data key changes while real managers write with it. */
+@Tag("longer")
 class KeyRotationInGroupTest {
 
   @TempDir Path root;

@@ -26,10 +26,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The transport on the node's real port: mutual TLS, and authorisation before every method. */
+@Tag("longer")
 class MutualTlsTest {
 
   @TempDir Path root;

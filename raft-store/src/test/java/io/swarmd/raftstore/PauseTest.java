@@ -9,10 +9,12 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.function.CheckedConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process that was paused: stopped, collecting garbage, or without CPU time. */
+@Tag("longer")
 class PauseTest {
 
   private static final TimeDuration LONG = TimeDuration.valueOf(1, TimeUnit.HOURS);

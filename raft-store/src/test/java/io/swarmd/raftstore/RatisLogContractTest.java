@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the store's contract for a log against three real managers. */
+@Tag("longer")
 class RatisLogContractTest extends ReplicatedLogContract {
 
   @TempDir Path root;

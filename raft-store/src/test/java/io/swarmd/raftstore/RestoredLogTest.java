@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A single-member group that starts with objects from a backup, on real Ratis. */
+@Tag("longer")
 class RestoredLogTest {
 
   private static final int OBJECTS = 2_500;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * Directories that Docker Engine 20.10 wrote for a swarm with one node, created for this test and then discarded; copied while
  * the Engine ran, right after it had answered. The ids are those that it reported.
  */
+@Tag("longer")
 class RecordedSwarmTest {
 
   private static final Path RECORDED = Path.of("src/test/resources/recorded");
@@ -48,6 +49,7 @@ class RecordedSwarmTest {
 
   @Test
   @Tag("takeover-3")
+  @Tag("longer")
   void aLockedSwarmWithASnapshot() {
     EngineSwarm swarm = EngineSwarmReader.read(RECORDED.resolve("locked"), Optional.of(UnlockKey.parse(UNLOCK_KEY)));
     assertThat(all(swarm, Secret.class)).extracting(Secret::getId).containsExactly("f8ca2r4sg9difth9u5st2kk6o",

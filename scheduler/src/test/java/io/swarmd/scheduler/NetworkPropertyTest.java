@@ -23,8 +23,10 @@ import java.time.Duration;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** Random histories of a cluster with nodes of all kinds, whose tasks use a few networks. */
+@Tag("longer")
 class NetworkPropertyTest {
 
   private static final int STEPS = 120;

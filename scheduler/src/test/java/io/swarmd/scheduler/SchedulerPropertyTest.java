@@ -38,6 +38,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /** Random histories: nodes and tasks are added and removed, and proposals are delayed, fail or get lost. */
@@ -51,6 +52,7 @@ class SchedulerPropertyTest {
   private static final int FPGAS = 3;
 
   @Property(tries = 100)
+  @Tag("longer")
   void nothingIsOvercommittedAndANewLeaderChangesNothing(@ForAll long seed) {
     Random random = new Random(seed);
     LoopOnState cluster = new LoopOnState(new Scheduler()).start();

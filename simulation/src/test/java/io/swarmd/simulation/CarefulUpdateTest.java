@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Canaries and blue-green with the real control API, loops and agents. Images are named by their tag alone. */
+@Tag("longer")
 class CarefulUpdateTest {
 
   private static final String IMAGE = "registry.example/app:";

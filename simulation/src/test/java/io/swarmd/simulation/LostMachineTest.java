@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leader's machine loses its power: its tasks are replaced as fast as those of any other machine. */
+@Tag("longer")
 class LostMachineTest {
 
   private static final int SEEDS = 40;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
  * The network messages that managers send in a larger cluster. Changes go only to the nodes they concern, and after any faults
  * each node has exactly the state it needs.
  */
+@Tag("longer")
 class NetworksAtScaleTest {
 
   private static void run(int nodes, int services, int faults) {

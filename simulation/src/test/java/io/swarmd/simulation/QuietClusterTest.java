@@ -15,6 +15,7 @@ class QuietClusterTest {
 
   @Test
   @Tag(Seeds.TAG)
+  @Tag("longer")
   void aMonthPasses() {
     QuietCluster.Result month = pass(30, Duration.ofDays(5));
     // The workload may remove nodes. Each that stays needs six certificates of five days.

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The tasks that run share a load, real agents report it, and all loops of the leader run. */
+@Tag("longer")
 class ScalingUnderFaultsTest {
 
   private static final long MIN = 2;

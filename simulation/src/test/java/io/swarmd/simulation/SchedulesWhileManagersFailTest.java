@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
  * Jobs run by their schedules while leaders are lost, clocks are set and nodes fall silent. {@link io.swarmd.simulation.check}
  * finds times that run twice; here they must go on running afterwards. {@code -Dsimulation.seed=7} runs a single seed.
  */
+@Tag("longer")
 class SchedulesWhileManagersFailTest {
 
   private static final int SEEDS = 20;

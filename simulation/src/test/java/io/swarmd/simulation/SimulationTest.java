@@ -24,8 +24,15 @@ class SimulationTest {
 
   @Test
   @Tag(Seeds.TAG)
+  @Tag("longer")
   void theClusterReachesTheDesiredStateAfterAnyFaults() {
     run(LongStream.of(Seeds.first(SEEDS)));
+  }
+
+  /** The quick run's share of the test above. */
+  @Test
+  void aFewSeeds() {
+    run(LongStream.rangeClosed(1, 5));
   }
 
   @Test
@@ -36,11 +43,13 @@ class SimulationTest {
 
   /** These seeds failed once. A change of the code may give them other runs, so each cause has a test of its own, too. */
   @Test
+  @Tag("longer")
   void seedsThatFoundSomething() {
-    run(LongStream.of(1_001_252));
+    run(LongStream.of(1_001_252, 5_000_260, 5_000_882, 5_002_363, 5_002_526, 5_002_789, 5_003_065, 5_003_069));
   }
 
   @Test
+  @Tag("longer")
   void theSameSeedGivesTheSameRun() {
     assertThat(Simulation.run(42)).isEqualTo(Simulation.run(42));
     assertThat(Simulation.run(43)).isNotEqualTo(Simulation.run(42));
@@ -57,7 +66,10 @@ class SimulationTest {
         failures.add(failure.getMessage());
       }
     });
-    System.out.println(summary(results, failures.size(), Duration.ofNanos(System.nanoTime() - began)));
+    // Of a few seeds the figures say nothing.
+    if (results.size() + failures.size() >= SEEDS || Seeds.isOne()) {
+      System.out.println(summary(results, failures.size(), Duration.ofNanos(System.nanoTime() - began)));
+    }
     assertThat(failures).as("seeds that failed").isEmpty();
   }
 

@@ -122,6 +122,7 @@ class StickySlotsTest {
   }
 
   @Test
+  @Tag("longer")
   void nodeThatWasCutOffForDaysStopsItsTaskFirst() {
     start("true", 1);
     Task old = task();
@@ -195,6 +196,7 @@ class StickySlotsTest {
   /** The random workload has few moves, so this one has little else. {@code -Dsimulation.seeds=300} runs more. */
   @Test
   @Tag(Seeds.TAG)
+  @Tag("longer")
   void noWriteIsLostWhileNodesAreDrainedUnderFaults() {
     int moves = 0;
     int returns = 0;

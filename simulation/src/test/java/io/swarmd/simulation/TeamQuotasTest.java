@@ -51,6 +51,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Quotas and nodes of teams with the real loops. All the time the cluster's checks hold that no assignment breaks them. */
+@Tag("longer")
 class TeamQuotasTest {
 
   private static final long CPU = 1_000_000_000;

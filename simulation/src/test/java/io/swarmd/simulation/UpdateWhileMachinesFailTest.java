@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
  * A working version is rolled out while machines lose power, restart, are drained or removed. The update always completes, and
  * all tasks have the new version. {@code -Dsimulation.seed=7} runs a single seed.
  */
+@Tag("longer")
 class UpdateWhileMachinesFailTest {
 
   private static final int SEEDS = 50;

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
  * A service is updated, scaled and rolled back, by users and by managers whose update failed, while the leader changes again and
  * again. Its history has all of it. {@code -Dsimulation.seed=7} runs a single seed.
  */
+@Tag("longer")
 class VersionsAcrossLeadersTest {
 
   private static final int SEEDS = 20;

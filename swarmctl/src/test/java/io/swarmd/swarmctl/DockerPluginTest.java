@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code docker deploy}: the plugin in {@code bin}, with the real docker and a fake manager. */
 @Timeout(300)
+@Tag("longer")
 class DockerPluginTest {
 
   @TempDir private Path folder;

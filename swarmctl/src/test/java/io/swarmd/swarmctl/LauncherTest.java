@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,5 +24,20 @@ class LauncherTest {
     bash.environment().keySet().removeIf(name -> name.startsWith("LC_") || name.equals("LANG"));
     bash.environment().put("LC_ALL", given);
     assertThat(new String(bash.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8)).isEqualTo(used + "\n");
+  }
+
+  /** Java would start with the classes that the cache has of an earlier build. */
+  @ParameterizedTest
+  @CsvSource({"start/swarmctl.aot, swarmctl.aot", "swarmctl-1.jar, none", "lib/model.jar, none"})
+  void theStartUpCacheIsUsedUntilAJarIsNewer(String newest, String cache, @TempDir Path root) throws IOException {
+    Path target = root.resolve("swarmctl/target");
+    for (String name : List.of("swarmctl-1.jar", "lib/model.jar", "start/swarmctl.aot")) {
+      Files.createDirectories(target.resolve(name).getParent());
+      Files.setLastModifiedTime(Files.createFile(target.resolve(name)), FileTime.fromMillis(name.equals(newest) ? 9000 : 1000));
+    }
+    ProcessBuilder bash = new ProcessBuilder("bash", "-c", ". ./java25.sh; swarmd_built swarmctl; echo \"${CACHE##*/}\"")
+        .directory(Path.of("..", "bin").toFile());
+    bash.environment().put("root", root.toString());
+    assertThat(new String(bash.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8)).isEqualTo(cache + "\n");
   }
 }

@@ -27,6 +27,7 @@ import io.swarmd.swarmctl.connection.SocketConnection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * by the JDK that uses it, with commands that a manager answers. This is no test: the build runs it in the package phase, when
  * the jar exists.
  */
+@Tag("start-up-cache")
 class StartUpCache {
 
   private static final BuiltProgram PROGRAM = new BuiltProgram("swarmctl");

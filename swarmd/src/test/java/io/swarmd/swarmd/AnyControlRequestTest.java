@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -54,6 +55,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * More requests with {@code -Dany.requests=20000}, others with {@code -Dany.seed=7}.
  */
 @Isolated("reads what the whole process logs")
+@Tag("longer")
 class AnyControlRequestTest {
 
   private static final int REQUESTS = Integer.getInteger("any.requests", 500);

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Attaches to a network of real managers, as a worker does for {@code docker run --network}. */
+@Tag("longer")
 class AttachmentTest {
 
   private static final int CALL_SECONDS = 20;

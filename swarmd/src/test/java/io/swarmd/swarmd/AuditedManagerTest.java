@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** From a call to a real manager to the line that a reader gets. */
+@Tag("longer")
 class AuditedManagerTest {
 
   @Test

@@ -59,6 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Calls every method that a manager binds, including future services, with every kind of caller, and checks that it is admitted
  * or refused as the table says (identity sheet, section 7). A service without a row fails the test.
  */
+@Tag("longer")
 class AuthorizationWalkTest {
 
   /** Who may call; each level includes the previous ones. */

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups of a running cluster, and clusters restored from them. */
+@Tag("longer")
 class BackupTest {
 
   @TempDir

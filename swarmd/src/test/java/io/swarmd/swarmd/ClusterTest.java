@@ -38,10 +38,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Complete nodes with real sockets, TLS, Raft and disks, and the hollow executor. */
+@Tag("longer")
 class ClusterTest {
 
   @TempDir

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
  * same machine.
  */
 @Timeout(300)
+@Tag("longer")
 class DockerBesideEngineTest {
 
   private static Folder folder;

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A canary, as users of {@code docker} see it. */
 @Timeout(300)
+@Tag("longer")
 class DockerCanaryTest {
 
   private static List<String> images(DockerDrivenNode node) {

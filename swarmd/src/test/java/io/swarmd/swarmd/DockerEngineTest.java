@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A stock Docker Engine with two of our managers; skipped on machines that cannot run an Engine. */
 @Timeout(240)
+@Tag("longer")
 class DockerEngineTest {
 
   /**

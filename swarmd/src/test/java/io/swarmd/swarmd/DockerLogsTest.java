@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** {@code docker service logs} for tasks that run as processes. */
 @Timeout(300)
+@Tag("longer")
 class DockerLogsTest {
 
   private static final String TALK = "i=0; while [ $i -lt 9 ]; do i=$((i + 1)); echo line $i; done; exec sleep 1000";

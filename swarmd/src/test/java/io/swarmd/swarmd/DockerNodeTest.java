@@ -21,11 +21,13 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A node whose tasks are containers of an Engine on the same machine. */
 @Timeout(180)
+@Tag("longer")
 class DockerNodeTest {
 
   private Folder folder;

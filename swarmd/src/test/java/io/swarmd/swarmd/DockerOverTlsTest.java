@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The Engine API on a TCP port, for clients with a certificate; uses RSA keys, as Docker's manual does. */
 @Timeout(120)
+@Tag("longer")
 class DockerOverTlsTest {
 
   private Path base;

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
  * tests do not.
  */
 @Timeout(300)
+@Tag("longer")
 class DockerScheduleTest {
 
   private static String replicas(DockerDrivenNode node) {

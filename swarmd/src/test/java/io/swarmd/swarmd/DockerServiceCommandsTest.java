@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** {@code docker service}, and the objects that services use. */
 @Timeout(300)
+@Tag("longer")
 class DockerServiceCommandsTest {
 
   private static DockerDrivenNode node;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** {@code docker stack}: an application from a compose file. */
 @Timeout(300)
+@Tag("longer")
 class DockerStackCommandsTest {
 
   private static final String COMPOSE = """

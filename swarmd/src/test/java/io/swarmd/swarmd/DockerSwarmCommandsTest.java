@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** {@code docker swarm} and {@code docker node}: joining, using and leaving a cluster. */
 @Timeout(300)
+@Tag("longer")
 class DockerSwarmCommandsTest {
 
   private Path base;

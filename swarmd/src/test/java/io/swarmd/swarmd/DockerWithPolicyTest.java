@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The docker command line under an access policy. The tests share one daemon, and leave its policy and services as they were. */
 @Timeout(180)
+@Tag("longer")
 class DockerWithPolicyTest {
 
   private static final String TOKEN = "a-token-of-this-test";

@@ -23,11 +23,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The output of {@code swarmd dump} for a stopped manager. */
+@Tag("longer")
 class DumpTest {
 
   private static final String SECRET = "topsecret";

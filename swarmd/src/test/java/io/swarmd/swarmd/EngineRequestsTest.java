@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Requests that the docker client does not send, or not by itself. */
 @Timeout(300)
+@Tag("longer")
 class EngineRequestsTest {
 
   private static final String JSON = "application/json";

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A swarm with an external certificate authority, over real connections (identity sheet, section 10). */
+@Tag("longer")
 class ExternalAuthorityTest {
 
   private final String clusterId = ObjectId.next(new SecureRandom());

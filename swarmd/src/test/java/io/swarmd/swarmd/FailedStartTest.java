@@ -12,12 +12,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** A node that fails to start leaves nothing open: docker may request another one from the same process. */
 @Isolated("others have nodes of their own meanwhile")
+@Tag("longer")
 class FailedStartTest {
 
   private static final Set<String> LOOPS =

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import picocli.CommandLine;
  * The data of a manager of the first release, and its backup, still work. They were created with that release's program, by
  * {@code released/make}.
  */
+@Tag("longer")
 class FirstReleaseDataTest {
 
   @TempDir

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A worker that knows only a follower still reaches the leader. */
+@Tag("longer")
 class FollowerTest {
 
   private static final SessionRequest REQUEST = SessionRequest.newBuilder()

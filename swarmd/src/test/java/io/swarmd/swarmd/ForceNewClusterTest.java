@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A single remaining manager continues without the others (identity sheet, 13, "Force new cluster"). */
+@Tag("longer")
 class ForceNewClusterTest {
 
   @TempDir

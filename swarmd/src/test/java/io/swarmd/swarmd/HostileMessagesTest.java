@@ -32,12 +32,14 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.Size;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.AfterProperty;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
 /** Messages from clients without a certificate are answered or clearly refused. */
+@Tag("longer")
 class HostileMessagesTest {
 
   /** A call that waits for a status which never comes lasts as long as the caller's deadline. */

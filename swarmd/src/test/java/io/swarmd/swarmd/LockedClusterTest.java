@@ -50,6 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Managers whose keys are locked on disk (identity sheet, section 11). */
+@Tag("longer")
 class LockedClusterTest {
 
   private static final String LOCKED_TEXT = "node is locked, and needs a valid unlock key";

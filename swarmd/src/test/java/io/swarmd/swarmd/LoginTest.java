@@ -66,6 +66,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Logins at a fake provider with swarmctl, and what docker and swarmctl may do then (teams sheet, section 5). */
 @Timeout(180)
+@Tag("longer")
 class LoginTest {
 
   private static final String ALICE = "alice@example.org";

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Users see at once that no node supports what a service requests, and find the reason again beside its tasks. */
 @Timeout(300)
+@Tag("longer")
 class NetworkWarningsTest {
 
   private static final String REASON = "no suitable node (network secret needs WireGuard, and swarmd there does not support it: "

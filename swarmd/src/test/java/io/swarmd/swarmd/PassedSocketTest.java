@@ -8,12 +8,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The daemon with a socket that systemd opened for it, as in an installation. */
 @Timeout(120)
+@Tag("longer")
 class PassedSocketTest {
 
   private static final String SYSTEMD = "systemd-socket-activate";

@@ -45,6 +45,7 @@ import picocli.CommandLine;
 /** All managers lose power at once during writes, and restart in some order. */
 @Tag("soak")
 @Timeout(900)
+@Tag("longer")
 class PowerLossTest {
 
   private static final Duration PATIENCE = Duration.ofMinutes(3);

@@ -64,6 +64,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Commands and ports in tasks of other nodes, through managers that do not lead: real sockets and processes. */
 @Timeout(180)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("longer")
 class ReachingTasksTest {
 
   private static final String MARK = "ready?";

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Managers and workers that restart, at the same address or another. */
+@Tag("longer")
 class RestartTest {
 
   @TempDir

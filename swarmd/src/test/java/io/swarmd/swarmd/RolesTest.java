@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Running nodes that are promoted and demoted. */
+@Tag("longer")
 class RolesTest {
 
   @TempDir

@@ -23,12 +23,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Everybody can read a swarm's root certificates, so they must contain nothing else. */
 @Timeout(300)
+@Tag("longer")
 class RootCertificatesTest {
 
   private static final String HOLDS_KEY = " holds a private key: nothing was stored; pass certificates only";

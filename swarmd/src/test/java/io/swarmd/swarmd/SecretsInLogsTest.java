@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /** Secrets must not appear in logs, even at debug level. */
 @Isolated("reads what the whole process logs")
+@Tag("longer")
 class SecretsInLogsTest {
 
   @TempDir

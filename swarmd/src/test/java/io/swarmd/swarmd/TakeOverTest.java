@@ -56,6 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A manager continues from the data of an Engine's manager. The module interop has tests with real Docker Engines. */
+@Tag("longer")
 class TakeOverTest {
 
   private static final KnownManager SELF = new KnownManager("oldmanager", "198.51.100.2:2377");

@@ -38,12 +38,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The output of real processes, read through managers over real sockets. */
 @Timeout(120)
+@Tag("longer")
 class TaskLogsTest {
 
   private static final String COUNTING = "i=0; while :; do i=$((i+1)); echo $i; sleep 0.05; done";

@@ -53,6 +53,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The live page served by a manager, including one that does not lead. */
 @Timeout(120)
+@Tag("longer")
 class WebPageOfManagerTest {
 
   private static final String PASSWORD = "at three in the morning";

@@ -4,6 +4,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -11,11 +12,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * Skips a test, or all tests of a class, on machines without these programs. {@link Tools#ROOT} asks for root.
- * Within a test, {@link Tools#need} does the same.
+ * Moves a test, or all tests of a class, to the longer run, and skips them there on machines without these programs.
+ * {@link Tools#ROOT} asks for root. Within a test that is tagged {@code longer}, {@link Tools#need} skips in the same way.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
+@Tag("longer")
 @ExtendWith(Needs.Condition.class)
 public @interface Needs {
 

@@ -18,8 +18,18 @@ public final class Tools {
 
   private Tools() {}
 
-  /** Skips the running test where one of these programs is missing. */
+  /**
+   * Skips the running test where one of these programs is missing. In the quick run it fails the test, also where they are
+   * installed: that run has the same tests on every machine.
+   */
   public static void need(String... programs) {
+    need(Boolean.getBoolean("tests.quick"), programs);
+  }
+
+  static void need(boolean quickRun, String... programs) {
+    if (quickRun) {
+      throw new AssertionError("a test that needs " + String.join(", ", programs) + " must have @Tag(\"longer\")");
+    }
     missing(programs).ifPresent(reason -> {
       throw new TestAbortedException(reason);
     });

@@ -8,6 +8,7 @@ import static org.junit.platform.testkit.engine.EventConditions.skippedWithReaso
 import static org.junit.platform.testkit.engine.EventConditions.test;
 
 import org.junit.jupiter.api.Test;
+import org.junit.platform.launcher.TagFilter;
 import org.junit.platform.testkit.engine.EngineTestKit;
 import org.junit.platform.testkit.engine.Events;
 import org.opentest4j.TestAbortedException;
@@ -16,9 +17,21 @@ class NeedsTest {
 
   @Test
   void namesWhatIsMissing() {
-    assertThatThrownBy(() -> Tools.need("sh", "no-such-program", "nor-this"))
+    assertThatThrownBy(() -> Tools.need(false, "sh", "no-such-program", "nor-this"))
         .isInstanceOf(TestAbortedException.class).hasMessage("needs no-such-program, nor-this");
-    assertThatCode(() -> Tools.need("sh")).doesNotThrowAnyException();
+    assertThatCode(() -> Tools.need(false, "sh")).doesNotThrowAnyException();
+  }
+
+  @Test
+  void aQuickTestMayNeedNothing() {
+    assertThatThrownBy(() -> Tools.need(true, "sh"))
+        .isInstanceOf(AssertionError.class).hasMessage("a test that needs sh must have @Tag(\"longer\")");
+  }
+
+  @Test
+  void theQuickRunLeavesOutTheTestsThatNeedSomething() {
+    EngineTestKit.engine("junit-jupiter").selectors(selectClass(Sample.class)).filters(TagFilter.excludeTags("longer"))
+        .execute().testEvents().assertStatistics(counts -> counts.started(0).skipped(0));
   }
 
   /** Run by the test below only: an outcome of its own would be counted in every summary. */

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each try of the samples below takes one second of the search's clock. */
+@Tag("longer")
+@net.jqwik.api.Tag("longer")
 class SeedSearchTest {
 
   private static final List<Long> tried = new ArrayList<>();

@@ -16,24 +16,25 @@ class TestSummaryTest {
 
   @TempDir private Path modules;
 
-  private void report(String module, String name, Instant written, String counts, String cases) throws IOException {
+  private void report(String module, String name, Instant written, String cases) throws IOException {
     Path folder = Files.createDirectories(modules.resolve(module).resolve("target/surefire-reports"));
     Path file = Files.writeString(folder.resolve("TEST-" + name + ".xml"),
-        "<testsuite " + counts + ">" + cases + "</testsuite>");
+        "<testsuite name='a." + name + "' tests='1'>" + cases + "</testsuite>");
     Files.setLastModifiedTime(file, FileTime.from(written));
   }
 
   @Test
   void countsAllModulesOfThisRun() throws Exception {
-    report("a", "One", START, "tests='5' failures='1' errors='1' skipped='1'", "");
-    report("examples/b", "Two", START.plusSeconds(1), "tests='3' failures='0' errors='0' skipped='0'", "");
-    report("b", "Old", START.minusSeconds(1), "tests='100' failures='9' errors='0' skipped='0'", "");
+    report("a", "One", START, "<testcase/><testcase/><testcase><failure/></testcase><testcase><error/></testcase>"
+        + "<testcase><skipped/></testcase>");
+    report("examples/b", "Two", START.plusSeconds(1), "<testcase/>".repeat(3));
+    report("b", "Old", START.minusSeconds(1), "<testcase><failure/></testcase>");
     assertThat(TestSummary.of(modules, START)).isEqualTo("5 passed, 2 failed, 1 skipped");
   }
 
   @Test
   void namesEachMissingProgramOnce() throws Exception {
-    report("a", "One", START, "tests='3' failures='0' errors='0' skipped='3'", """
+    report("a", "One", START, """
         <testcase name='x'><skipped message='needs ip, dig'/></testcase>
         <testcase name='y'><skipped type='T'><![CDATA[org.opentest4j.TestAbortedException: needs dig
             at io.swarmd.testtools.Tools.need]]></skipped></testcase>
@@ -43,10 +44,10 @@ class TestSummaryTest {
   }
 
   @Test
-  void namesWhatPassedAtTheSecondTry() throws Exception {
-    report("a", "One", START, "tests='1' failures='0' errors='0' skipped='0'",
-        "<testcase classname='a.One' name='slow'><flakyFailure message='late'/></testcase>");
-    assertThat(TestSummary.of(modules, START))
-        .isEqualTo("passed at the second try: a.One.slow\n1 passed, 0 failed, 0 skipped");
+  void namesTheSlowClassesOfTheQuickRun() throws Exception {
+    report("a", "Slow", START, "<testcase time='3.5'/><testcase time='2.6'/>");
+    report("a", "Quick", START, "<testcase time='4.9'/>");
+    report("a", "Quick-longer", START, "<testcase time='60'/>");
+    assertThat(TestSummary.of(modules, START)).isEqualTo("slow: Slow 6 s\n4 passed, 0 failed, 0 skipped");
   }
 }

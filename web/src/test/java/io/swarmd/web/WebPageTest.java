@@ -33,10 +33,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(TEST_SECONDS)
+@Tag("longer")
 class WebPageTest {
 
   private final Service web = TestObjects.service("s1", "shop_web", 1);

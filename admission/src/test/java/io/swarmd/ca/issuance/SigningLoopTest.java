@@ -163,6 +163,7 @@ class SigningLoopTest {
   }
 
   @Test
+  @Tag("longer")
   void aCrowdIsSignedWholeThoughInTurns() {
     fixture.commit(cluster);
     List<Node> crowd = new ArrayList<>();

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Client and server side of joining, over real TLS. */
+@Tag("longer")
 class JoinTest {
 
   private LeadingAuthority authority;
@@ -97,6 +98,7 @@ class JoinTest {
 
   /** It is treated as a new node, which needs a token. */
   @Test
+  @Tag("longer")
   void aRemovedNodeCannotRenew() throws Exception {
     NodeCredentials worker = join(authority.cluster.getRootCa().getJoinTokens().getWorker());
     authority.removed.add(worker.nodeId());

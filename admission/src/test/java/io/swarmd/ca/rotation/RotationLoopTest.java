@@ -19,6 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("longer")
 class RotationLoopTest {
 
   private static void assertRootIs(RotatingCluster cluster, CertificateAuthority authority) {

@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class UnregisteredNodesTest {
@@ -104,6 +105,7 @@ class UnregisteredNodesTest {
   }
 
   @Test
+  @Tag("longer")
   void managersAndNodesWithTasksStayUntilTheyAreNoneAnyMore() {
     managers.add("manager");
     run();

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Containers of a real Engine in cluster networks, limited to one machine. */
+@Tag("longer")
 class ClusterNetworksTest extends NetworkedEngine {
 
   @Test

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Containers have the cluster volumes that are mounted on their node. */
+@Tag("longer")
 class ContainerVolumesTest extends RealEngine {
 
   /** Has mounted every volume at one path. */

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Ports, networks and logs of tasks on a real Engine. */
+@Tag("longer")
 class ContainersTalkTest extends RealEngine {
 
   @Test

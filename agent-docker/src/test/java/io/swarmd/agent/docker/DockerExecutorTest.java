@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Starts, stops and restarts tasks on a real Engine. */
+@Tag("longer")
 class DockerExecutorTest extends RealEngine {
 
   private static String inspect(Task.Builder task, String format) {

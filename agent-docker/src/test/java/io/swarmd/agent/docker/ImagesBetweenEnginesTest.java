@@ -52,6 +52,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * store.
  */
 @Timeout(300)
+@Tag("longer")
 class ImagesBetweenEnginesTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

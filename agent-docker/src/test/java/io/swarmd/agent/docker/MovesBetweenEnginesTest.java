@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Timeout;
  * that is b.
  */
 @Timeout(300)
+@Tag("longer")
 class MovesBetweenEnginesTest implements OtherNodesVolumes {
 
   private static final String FILL = """

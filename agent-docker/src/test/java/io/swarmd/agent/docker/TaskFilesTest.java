@@ -17,9 +17,11 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs only on machines with a writable file system in memory. */
+@Tag("longer")
 class TaskFilesTest {
 
   private TaskFiles files;

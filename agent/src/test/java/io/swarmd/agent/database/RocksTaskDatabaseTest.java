@@ -75,6 +75,7 @@ class RocksTaskDatabaseTest {
   }
 
   @Test
+  @Tag("longer")
   void whatWasWrittenIsThereAfterADeathWithoutClosing(@TempDir Path copy) throws IOException {
     try (RocksTaskDatabase database = RocksTaskDatabase.open(directory)) {
       database.apply(List.of(assigned("a")), Map.of(), List.of());

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Checks what other tests rely on: an Engine runs containers of the image, and leaves nothing behind. */
 @Timeout(120)
+@Tag("longer")
 class EngineTest {
 
   private Folder folder;

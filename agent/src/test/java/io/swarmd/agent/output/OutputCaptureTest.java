@@ -19,9 +19,11 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("longer")
 class OutputCaptureTest {
 
   private static final OutputLimits SMALL = new OutputLimits(1_000, 2_000, 3);

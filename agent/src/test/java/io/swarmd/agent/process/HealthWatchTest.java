@@ -26,12 +26,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs health checks for real processes. */
 @Timeout(TEST_SECONDS)
+@Tag("longer")
 class HealthWatchTest {
 
   private static final TaskDependencies NONE = new TaskDependencies() {

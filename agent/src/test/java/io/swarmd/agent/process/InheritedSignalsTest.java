@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarmd.agent.process.ProcessExecutor.InheritedSignals;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("longer")
 class InheritedSignalsTest {
 
   /** Prints how a shell ends that sends itself SIGINT: by the signal, or not at all. */

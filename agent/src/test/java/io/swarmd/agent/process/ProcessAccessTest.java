@@ -25,12 +25,14 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens commands and connections in a process task. */
 @Timeout(TEST_SECONDS)
+@Tag("longer")
 class ProcessAccessTest {
 
   @TempDir Path directory;

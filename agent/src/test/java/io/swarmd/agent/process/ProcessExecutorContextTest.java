@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a task gets if the agent is root: its own pids, host name, secrets and limits. */
 @Timeout(TEST_SECONDS)
+@Tag("longer")
 class ProcessExecutorContextTest {
 
   private static final String HIDDEN = "hidden-words-9f31";

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(TEST_SECONDS)
+@Tag("longer")
 class ProcessExecutorTest {
 
   @TempDir Path directory;

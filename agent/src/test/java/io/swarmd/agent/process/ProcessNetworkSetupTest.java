@@ -32,12 +32,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs processes in their own network namespace, which is empty here. */
 @Timeout(TEST_SECONDS)
+@Tag("longer")
 class ProcessNetworkSetupTest {
 
   private static final PortStatus PORTS = PortStatus.newBuilder()

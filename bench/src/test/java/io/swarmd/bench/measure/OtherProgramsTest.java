@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarmd.bench.measure.OtherPrograms.Use;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("longer")
 class OtherProgramsTest {
 
   private static final long SELF = 1;

@@ -159,6 +159,7 @@ class WatchServiceTest {
 
   @Tag("control-42")
   @Test
+  @Tag("longer")
   void expiredVersionIsRefused() {
     store.commit(node("a"));
     Version old = Version.newBuilder().setIndex(store.view().version()).build();

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * delivers a complete state instead of changes. Whenever a node has received a complete update, it must have exactly the items
  * that it needs.
  */
+@Tag("longer")
 class NetworkFeedFaultsTest {
 
   private static final int SEEDS = 100;

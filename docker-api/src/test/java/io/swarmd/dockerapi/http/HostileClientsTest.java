@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Malicious and broken clients are refused or disconnected, and other clients do not notice. */
 @Timeout(TEST_SECONDS)
+@Tag("longer")
 class HostileClientsTest {
 
   private static final int CONNECTIONS = 40;

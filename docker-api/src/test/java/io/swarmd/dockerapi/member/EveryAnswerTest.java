@@ -24,12 +24,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** For objects with all possible fields, responses contain all members of the API and no others. */
 @Timeout(TEST_SECONDS)
+@Tag("longer")
 class EveryAnswerTest {
 
   private static final int NEWEST = ApiVersion.NEWEST.minor();

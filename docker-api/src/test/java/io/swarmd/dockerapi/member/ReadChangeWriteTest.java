@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * values.
  */
 @Timeout(120)
+@Tag("longer")
 class ReadChangeWriteTest {
 
   /** More specs with {@code -Dspecs=1000 -Dsimulation.seed=8}. */

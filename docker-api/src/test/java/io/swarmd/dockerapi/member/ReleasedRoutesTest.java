@@ -8,16 +8,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** All routes of the first release still exist, for Docker's clients and other programs. */
 @Timeout(TEST_SECONDS)
+@Tag("longer")
 class ReleasedRoutesTest {
 
   private static final String UNKNOWN = "page not found";
 
   @Test
+  @Tag("longer")
   void everyRouteOfTheFirstReleaseIsThere() throws IOException {
     try (PopulatedCluster cluster = new PopulatedCluster(0);
         InputStream released = ReleasedRoutesTest.class.getResourceAsStream("/released/routes.txt")) {

@@ -24,10 +24,12 @@ import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /**
  * Clients write back what they read: whatever spec the cluster has, reading its JSON and writing it again gives the same JSON.
  */
+@Tag("longer")
 class RoundTripTest {
 
   private static final int DEEPEST = 8;

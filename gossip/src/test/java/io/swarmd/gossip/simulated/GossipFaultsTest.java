@@ -15,8 +15,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** After any faults, all members finally have the same rows, and these are the announced ones. */
+@Tag("longer")
 class GossipFaultsTest {
 
   private static final int MEMBERS = 6;

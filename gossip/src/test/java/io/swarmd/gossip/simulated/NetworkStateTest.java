@@ -126,6 +126,7 @@ class NetworkStateTest {
 
   @Test
   @Tag("gossip-20")
+  @Tag("longer")
   void aThousandTasksAreAnnouncedQuickly() {
     allAreOnTheNetwork();
     manager.announce(NETWORK, tasks(1000));
@@ -155,6 +156,7 @@ class NetworkStateTest {
 
   @Test
   @Tag("gossip-22")
+  @Tag("longer")
   void changesReachFiftyMembers() {
     List<SimulatedMember> many = IntStream.range(4, 52).mapToObj(lan::node).toList();
     many.forEach(party -> party.join(manager));

@@ -101,6 +101,7 @@ class CertificateChainTest {
 
   @Test
   @Tag("identity-18")
+  @Tag("longer")
   void weakRootsAreRefused() throws Exception {
     byte[] sha1 = selfSigned("RSA", 2048, "SHA1withRSA");
     assertThatThrownBy(() -> RootCertificates.parse(sha1, NOW))

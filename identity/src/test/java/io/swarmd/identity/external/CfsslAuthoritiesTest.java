@@ -35,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** CFSSL servers that sign, and others that do not (identity sheet, section 10). */
+@Tag("longer")
 class CfsslAuthoritiesTest {
 
   private static final String FAILED = "unable to perform certificate signing request: ";

@@ -25,9 +25,11 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.Size;
 
 /** Damaged, random and malicious text is refused in one line: no parser crashes or loops. */
+@Tag("longer")
 class DamagedTextTest {
 
   @Provide
@@ -50,6 +52,7 @@ class DamagedTextTest {
   }
 
   @Property(tries = 3000)
+  @Tag("longer")
   void damageInsideABlock(@ForAll Reader reader, @ForAll("damage") List<Damage> damage) {
     reader.takeOrRefuse(reader.around(Damage.all(damage, reader.content())));
   }

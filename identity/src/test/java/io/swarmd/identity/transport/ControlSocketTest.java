@@ -162,6 +162,7 @@ class ControlSocketTest {
   @ValueSource(strings = {"/var/run/swarmd.sock",
     "/var/lib/a-directory/with_names/longer/than/any/label/of/a/dns/name/may/be/swarm.sock"})
   @Tag("identity-85")
+  @Tag("longer")
   void anyServerNameIsServed(String serverName) throws Exception {
     Path path = directory.resolve("s.sock");
     try (ControlSocket socket = open(path)) {

@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** A connection's resources are freed when it ends, even if its peer never closed it properly. */
 @EnabledOnOs(OS.LINUX)
+@Tag("longer")
 class CutOffConnectionsTest {
 
   private static final int CONNECTIONS = 50;

@@ -46,6 +46,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The limits per peer on the remote port, and that reaching them does no harm. */
+@Tag("longer")
 class PeerLimitsTest {
 
   private final Cluster cluster = Cluster.named("ours");

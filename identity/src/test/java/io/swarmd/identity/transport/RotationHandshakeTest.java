@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Connections between nodes at different stages of a root rotation: each trusts one or two roots and presents one chain. */
+@Tag("longer")
 class RotationHandshakeTest {
 
   private static final CertificateAuthority OLD = Cluster.named("c").authority();

@@ -99,6 +99,7 @@ class CronTest {
 
   /** Compares with a walk over all minutes, on a clock that is never set. */
   @Property(tries = 300)
+  @net.jqwik.api.Tag("longer")
   void findsTheFirstMinuteThatFits(@ForAll("fields") List<Set<Integer>> fields, @ForAll @IntRange(max = 500_000) int minutes) {
     String expression = fields.stream().map(set -> set.stream().map(String::valueOf).collect(Collectors.joining(",")))
         .collect(Collectors.joining(" ")) + " * *";

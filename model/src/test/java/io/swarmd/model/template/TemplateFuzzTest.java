@@ -12,6 +12,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Assertions;
 
 /** Any text gives an output or a one-line error. */
@@ -39,6 +40,7 @@ class TemplateFuzzTest {
   }
 
   @Property(tries = 2000)
+  @Tag("longer")
   void anyTextEndsInAnOutputOrAFault(@ForAll("texts") String text) {
     Assertions.assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
       try {

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -193,6 +194,7 @@ class TemplateTest {
         + "{{range $.Labels}}{{range $.Labels}}{{range $.Labels}}{{range $.Labels}}{{end}}{{end}}{{end}}{{end}}"
         + "{{end}}{{end}}{{end}}{{end}}{{end}}{{end}}{{template \"a\" .}}",
   })
+  @Tag("longer")
   void whatWouldNotEndOrGrowWithoutBoundIsCutOff(String text) {
     assertThatThrownBy(() -> expanded(text)).isInstanceOf(TemplateFault.class);
   }

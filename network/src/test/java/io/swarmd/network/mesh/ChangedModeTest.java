@@ -14,9 +14,11 @@ import java.nio.channels.ServerSocketChannel;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A service whose port changes between ingress and host mode, while tasks of both modes run. */
+@Tag("longer")
 class ChangedModeTest extends MeshMachines {
 
   /** Managers announce the port as long as a task on any node serves it. */

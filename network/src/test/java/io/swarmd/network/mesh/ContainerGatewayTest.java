@@ -17,9 +17,11 @@ import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Containers that a Docker Engine connected by IPv4 only. */
+@Tag("longer")
 class ContainerGatewayTest extends MeshMachines {
 
   private static final OutsideLink BY_ENGINE = new OutsideLink("docker_gwbridge", List.of(address("172.18.0.3")));

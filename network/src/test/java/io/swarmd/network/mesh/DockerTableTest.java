@@ -7,9 +7,11 @@ import io.swarmd.api.PortConfig.PublishMode;
 import io.swarmd.network.kernel.NetworkNamespace;
 import java.io.IOException;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes whose Docker Engine uses nftables. The rules in this test are like Docker's own. */
+@Tag("longer")
 class DockerTableTest extends MeshMachines {
 
   private static void startEngine(NetworkNamespace machine) {

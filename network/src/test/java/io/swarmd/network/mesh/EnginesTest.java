@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Published ports between a node that runs swarmd and Docker Engines, whose packets follow the gossip sheet, 6. */
+@Tag("longer")
 class EnginesTest extends MeshMachines {
 
   private static final int ENGINE = 77;

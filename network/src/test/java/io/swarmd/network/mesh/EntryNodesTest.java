@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A task that is reached through three nodes without tasks. */
+@Tag("longer")
 class EntryNodesTest extends MeshMachines {
 
   private static final int PORT = 8080;

@@ -10,9 +10,11 @@ import io.swarmd.network.kernel.MacAddress;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The bridge between tasks and the node. Its MAC address must not change: tasks cache it, and would lose answers. */
+@Tag("longer")
 class GatewayBridgeTest extends MeshMachines {
 
   private static Optional<MacAddress> address(Machine machine) {

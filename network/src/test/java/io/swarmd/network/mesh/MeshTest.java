@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Ports that are published on every node. */
+@Tag("longer")
 class MeshTest extends MeshMachines {
 
   @Test

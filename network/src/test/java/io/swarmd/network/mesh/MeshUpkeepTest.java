@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Published ports of both modes, with other programs on the machine, and across changes and restarts. */
+@Tag("longer")
 class MeshUpkeepTest extends MeshMachines {
 
   @Test

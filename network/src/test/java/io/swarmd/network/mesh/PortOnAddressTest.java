@@ -12,11 +12,13 @@ import io.swarmd.network.state.ClusterNetworks;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Ports that a label publishes only on some addresses of the nodes. The client is another machine. */
+@Tag("longer")
 class PortOnAddressTest extends MeshMachines {
 
   private static final String REFUSED = "Connection refused";

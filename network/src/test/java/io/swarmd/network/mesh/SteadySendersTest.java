@@ -19,9 +19,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Datagram flows without a pause. The kernel's entries for them must be reset when the rules change. */
+@Tag("longer")
 class SteadySendersTest extends MeshMachines {
 
   /** This rule enables connection tracking before swarmd writes any rules. */

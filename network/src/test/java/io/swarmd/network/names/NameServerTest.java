@@ -47,6 +47,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
 /** Runs real programs in real namespaces against the name server. */
+@Tag("longer")
 class NameServerTest {
 
   private static final Task TASK = taskIn("t", overlay("front", false));

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends every type of query with real programs from tasks' namespaces. */
+@Tag("longer")
 class QuestionsTest {
 
   private static final ClusterNetworks SHOP = Picture.of(Stream.concat(

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how much is written to the kernel for 1,000 services with 10 tasks each. A benchmark measures the time. */
+@Tag("longer")
 class ThousandServicesTest {
 
   private static final int SERVICES = 1_000;

@@ -23,6 +23,7 @@ import net.jqwik.api.Tag;
  * Runs random histories of jobs with all restart conditions. The concurrency limit always holds. Once the faults stop, every
  * slot and node finishes, and then nothing more is written.
  */
+@Tag("longer")
 class JobConvergenceTest {
 
   private static final int JOBS = 3;

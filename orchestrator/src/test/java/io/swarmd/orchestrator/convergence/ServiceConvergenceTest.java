@@ -22,6 +22,7 @@ import net.jqwik.api.Tag;
  * Runs random histories of services with all failure actions and restart conditions. Once the faults stop, every service
  * reaches the state it asks for, and then nothing more is written.
  */
+@Tag("longer")
 class ServiceConvergenceTest {
 
   private static final int SERVICES = 3;

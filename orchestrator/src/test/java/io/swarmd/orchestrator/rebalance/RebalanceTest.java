@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Moves tasks to new nodes in a real store; the test acts as scheduler and agents. */
@@ -324,6 +325,7 @@ class RebalanceTest {
   }
 
   @Property(tries = 150)
+  @Tag("longer")
   void theSpreadIsFinallyEvenAfterAnyChanges(@ForAll long seed) {
     Random random = new Random(seed);
     rig = new LoopRig(new TaskOrchestrator(new SimulatedEnvironment(seed)));

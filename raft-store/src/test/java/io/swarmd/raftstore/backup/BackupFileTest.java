@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,6 +90,7 @@ class BackupFileTest {
 
   /** Detects every truncation and every changed byte, at any position. */
   @Test
+  @Tag("longer")
   void noCutAndNoChangedByteGoesUnseen() throws IOException {
     Random random = new Random(7);
     for (int round = 0; round < 60; round++) {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whichever bit of a log is changed, the log is not accepted as a different one. */
+@Tag("longer")
 class DamagedLogTest {
 
   @TempDir

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Holds and prints the table of docs/scaling.md. */
 @SuppressWarnings("UnnecessaryLambda") // they name the columns of the table
+@Tag("longer")
 class ScalingTableTest {
 
   private static final int SEEDS = 20;

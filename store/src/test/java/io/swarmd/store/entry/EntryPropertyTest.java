@@ -22,8 +22,10 @@ import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** An entry decoded on a follower gives the same state as its transactions gave at the head. */
+@Tag("longer")
 class EntryPropertyTest {
 
   @Property(tries = 100)

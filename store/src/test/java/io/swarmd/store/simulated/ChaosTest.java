@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** Three stores over a log with many faults: no acknowledged write is lost, and no outcome is reported wrongly. */
+@Tag("longer")
 class ChaosTest {
 
   private static final int STEPS = 300;

@@ -65,6 +65,7 @@ class FeedTest {
 
   @Test
   @Tag("scheduling-103")
+  @Tag("longer")
   void aSlowWatcherGetsAResyncAndDelaysNobody() {
     feed.watch(loop, watcher);
     publish(100_000);

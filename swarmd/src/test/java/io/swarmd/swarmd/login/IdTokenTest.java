@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks tokens of a fake provider (teams sheet, 5.1). */
@@ -136,6 +137,7 @@ class IdTokenTest {
   }
 
   @Test
+  @Tag("longer")
   void keysFollowRotation() {
     String first = fake.token(fake.claims());
     user(first);

@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("longer")
 class OldGarbageTest {
 
   private static final int MIB = 1 << 20;

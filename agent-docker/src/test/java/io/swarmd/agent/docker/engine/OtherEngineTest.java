@@ -14,11 +14,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The server at Docker's address may be another program, or may not support every call. */
 @Timeout(TEST_SECONDS)
+@Tag("longer")
 class OtherEngineTest {
 
   private static final Map<String, String> ANSWERS = Map.of(

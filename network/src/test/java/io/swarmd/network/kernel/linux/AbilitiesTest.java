@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that a node detects missing kernel features and permissions, and reports them in messages for users. */
+@Tag("longer")
 class AbilitiesTest {
 
   private static final String SETPRIV = "setpriv";

@@ -12,10 +12,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that rules, settings and sockets belong to the namespace in which they were created. */
+@Tag("longer")
 class NamespaceThreadTest {
 
   @RegisterExtension

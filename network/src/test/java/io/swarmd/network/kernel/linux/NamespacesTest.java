@@ -26,10 +26,12 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that namespaces are created and deleted completely, and that work runs in the right one. */
+@Tag("longer")
 class NamespacesTest {
 
   private static final Path OWN = Path.of("/proc/self/ns/net");

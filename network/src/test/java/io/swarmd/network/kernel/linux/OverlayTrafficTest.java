@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two nodes as namespaces on a common network. Each has a task in an overlay network that spans both. */
+@Tag("longer")
 class OverlayTrafficTest {
 
   private static final int MTU = 1450;

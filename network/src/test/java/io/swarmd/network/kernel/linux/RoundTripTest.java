@@ -17,10 +17,12 @@ import io.swarmd.network.kernel.Vxlan;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that exactly the objects that were put are read back. */
+@Tag("longer")
 class RoundTripTest {
 
   private static final MacAddress MAC = MacAddress.parse("02:42:0a:00:01:07");

@@ -13,11 +13,13 @@ import io.swarmd.network.kernel.Vxlan;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a VXLAN interface and its entries stay until its settings change. */
+@Tag("longer")
 class VxlanTest {
 
   @RegisterExtension
