@@ -14,6 +14,8 @@ services:
     healthcheck:
       test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/8080"]
       interval: 1s
+      # Java needs more than three checks to start on a busy machine.
+      start_period: 2m
     deploy:
       replicas: 2
       placement:
