@@ -3,6 +3,7 @@ package io.swarmd.model.template;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.swarmd.testtools.Waits;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +43,7 @@ class TemplateFuzzTest {
   @Property(tries = 2000)
   @Tag("longer")
   void anyTextEndsInAnOutputOrAFault(@ForAll("texts") String text) {
-    Assertions.assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
+    Assertions.assertTimeoutPreemptively(Duration.ofSeconds(Waits.TEST_SECONDS), () -> {
       try {
         Template.parse(ByteString.copyFromUtf8(text), Map.of("find", name -> ByteString.EMPTY)).expand(DATA);
       } catch (TemplateFault fault) {
