@@ -41,6 +41,23 @@ class ClientTest(unittest.TestCase):
         self.assertEqual(refusal.exception.response.status_code, status, refusal.exception)
         return refusal.exception.explanation
 
+    def in_sequence(self, update):
+        """The cluster itself may write a version between the reading and the writing of an update."""
+        for _ in range(20):
+            try:
+                return update()
+            except docker.errors.APIError as refusal:
+                if 'update out of sequence' not in refusal.explanation:
+                    raise
+        self.fail('always out of sequence')
+
+    def update_object(self, model, update):
+        """An object sends the version that it has read last."""
+        def afresh():
+            model.reload()
+            return update()
+        return self.in_sequence(afresh)
+
     def eventually(self, condition):
         end = time.monotonic() + PATIENCE
         while True:

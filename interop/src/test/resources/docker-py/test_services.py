@@ -93,15 +93,8 @@ class Services(SwarmTest):
         self.assertEqual(at(self.spec(service), 'TaskTemplate.Networks'), [attachment])
 
     def update(self, service, *arguments, **words):
-        """A version may be written by the cluster itself in between."""
-        for _ in range(20):
-            try:
-                version = self.api.inspect_service(service)['Version']['Index']
-                return self.api.update_service(service, version, *arguments, fetch_current_spec=True, **words)
-            except docker.errors.APIError as refusal:
-                if 'update out of sequence' not in refusal.explanation:
-                    raise
-        self.fail('always out of sequence')
+        return self.in_sequence(lambda: self.api.update_service(
+            service, self.api.inspect_service(service)['Version']['Index'], *arguments, fetch_current_spec=True, **words))
 
     def test_an_update_keeps_what_it_does_not_name(self):
         one, two = self.network(driver='overlay'), self.network(driver='overlay')
@@ -138,11 +131,11 @@ class Services(SwarmTest):
         self.addCleanup(self.remove, self.api.remove_service, service.id)
         self.assertIn(service, self.client.services.list())
         self.eventually(lambda: len(service.tasks()) == 1)
-        service.scale(2)
+        self.update_object(service, lambda: service.scale(2))
         self.eventually(lambda: len(service.tasks()) == 2)
         service.reload()
         version = service.version
-        self.assertTrue(service.force_update())
+        self.assertTrue(self.update_object(service, service.force_update))
         service.reload()
         self.assertGreater(service.version, version)
         self.assertEqual(at(service.attrs['Spec'], CONTAINER + 'Command'), ['sleep', '300'])

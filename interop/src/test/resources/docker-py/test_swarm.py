@@ -48,15 +48,16 @@ class Swarms(ClientTest):
         self.assertIs(at(self.api.inspect_swarm(), 'Spec.EncryptionConfig.AutoLockManagers'), True)
         key = self.api.get_unlock_key()['UnlockKey']
         self.assertTrue(key)
-        self.api.update_swarm(self.api.inspect_swarm()['Version']['Index'], rotate_manager_unlock_key=True)
+        self.in_sequence(lambda: self.api.update_swarm(
+            self.api.inspect_swarm()['Version']['Index'], rotate_manager_unlock_key=True))
         self.assertNotEqual(self.api.get_unlock_key()['UnlockKey'], key)
 
     def test_an_update_and_a_new_token(self):
         self.found()
         before = self.api.inspect_swarm()
-        self.api.update_swarm(before['Version']['Index'], self.api.create_swarm_spec(
+        self.in_sequence(lambda: self.api.update_swarm(self.api.inspect_swarm()['Version']['Index'], self.api.create_swarm_spec(
             snapshot_interval=5000, log_entries_for_slow_followers=1200, node_cert_expiry=7776 * 10**12),
-            rotate_worker_token=True)
+            rotate_worker_token=True))
         after = self.api.inspect_swarm()
         self.assertGreater(after['Version']['Index'], before['Version']['Index'])
         self.assertEqual(at(after, 'Spec.Raft.SnapshotInterval'), 5000)
@@ -69,7 +70,7 @@ class Swarms(ClientTest):
         self.api.leave_swarm(force=True)
         swarm.init(advertise_addr='127.0.0.1', listen_addr='127.0.0.1:2377', snapshot_interval=5000)
         self.assertEqual(at(swarm.attrs, 'Spec.Raft.SnapshotInterval'), 5000)
-        swarm.update(snapshot_interval=10000)
+        self.update_object(swarm, lambda: swarm.update(snapshot_interval=10000))
         swarm.reload()
         self.assertEqual(at(swarm.attrs, 'Spec.Raft.SnapshotInterval'), 10000)
         self.assertTrue(swarm.id)
@@ -84,7 +85,7 @@ class Nodes(ClientTest):
         node, = self.api.nodes()
         self.assertEqual(node['ID'], node_id)
         self.assertEqual(node['Spec']['Role'], 'manager')
-        self.assertEqual(self.api.inspect_node(node_id)['Version'], node['Version'])
+        self.eventually(lambda: self.api.inspect_node(node_id)['Version'] == self.api.nodes()[0]['Version'])
         self.assertEqual(len(self.api.nodes(filters={'id': node_id})), 1)
         self.assertEqual(self.api.nodes(filters={'role': 'worker'}), [])
 
@@ -99,7 +100,7 @@ class Nodes(ClientTest):
         labelled = copy.deepcopy(before)
         labelled['Labels'] = {'new.label': 'new value'}
         for spec in (labelled, before):
-            self.api.update_node(node_id, self.api.inspect_node(node_id)['Version']['Index'], spec)
+            self.in_sequence(lambda: self.api.update_node(node_id, self.api.inspect_node(node_id)['Version']['Index'], spec))
             self.assertEqual(self.api.inspect_node(node_id)['Spec'], spec)
 
     def test_the_node_as_an_object(self):
@@ -107,7 +108,8 @@ class Nodes(ClientTest):
         node, = self.client.nodes.list()
         self.assertEqual(self.client.nodes.get(node.id), node)
         self.assertGreater(node.version, 0)
-        node.update({'Availability': 'active', 'Name': 'node-name', 'Role': 'manager', 'Labels': {'foo': 'bar'}})
+        self.update_object(node, lambda: node.update(
+            {'Availability': 'active', 'Name': 'node-name', 'Role': 'manager', 'Labels': {'foo': 'bar'}}))
         node.reload()
         self.assertEqual(node.attrs['Spec']['Labels'], {'foo': 'bar'})
 

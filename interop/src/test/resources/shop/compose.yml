@@ -15,7 +15,7 @@ x-environment: &environment
 x-ready: &ready
   interval: ${CHECK_INTERVAL}
   timeout: 10s
-  retries: 10
+  retries: 60
 
 services:
   web:

@@ -9,9 +9,11 @@ import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.identity.certificate.CertificateChain;
+import io.swarmd.interop.stack.Restarts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,6 +52,7 @@ class AgentUnderEngineTest {
   @AfterEach
   void leave() {
     worker.close();
+    stock.heartbeat(StockManager.HEARTBEAT);
     swarm.nodes(NODE).forEach(node -> engine.docker("node", "rm", "--force", node.getId()).orFail());
     swarm.removeAll();
   }
@@ -113,10 +116,12 @@ class AgentUnderEngineTest {
     create("lasting", "host", "sleep", "1000");
     Task task = swarm.awaitRunning("lasting", 1).getFirst();
     X509Certificate before = certificate();
-    engine.docker("swarm", "ca", "--rotate").orFail();
-    assertThat(certificate().getSerialNumber()).isNotEqualTo(before.getSerialNumber());
-    assertThat(Files.readString(worker.state().resolve("certificates/swarm-root-ca.crt")).strip())
-        .isEqualTo(engine.docker("swarm", "ca").orFail());
+    Commands.inSequence(() -> engine.docker("swarm", "ca", "--rotate")).orFail();
+    await().atMost(Swarm.PATIENCE).untilAsserted(() -> {
+      assertThat(certificate().getSerialNumber()).isNotEqualTo(before.getSerialNumber());
+      assertThat(Files.readString(worker.state().resolve("certificates/swarm-root-ca.crt")).strip())
+          .isEqualTo(engine.docker("swarm", "ca").orFail());
+    });
     assertThat(swarm.awaitRunning("lasting", 1)).extracting(Task::getId).containsExactly(task.getId());
     swarm.awaitReady(NODE);
   }
@@ -136,7 +141,9 @@ class AgentUnderEngineTest {
       assertThat(swarm.running("lasting")).extracting(Task::getId).containsExactly(task.getId());
     });
     worker.kill();
-    worker.start();
+    // Only the new session gets the short period, so the start may be slow and the stop is noticed soon.
+    stock.heartbeat("2s");
+    Restarts.start(List.of(worker));
     await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(swarm.running("lasting"))
         .singleElement().satisfies(again -> assertThat(again.getStatus().getContainer().getPid())
             .isEqualTo(task.getStatus().getContainer().getPid())));

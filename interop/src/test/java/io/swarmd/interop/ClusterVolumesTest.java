@@ -91,6 +91,9 @@ class ClusterVolumesTest {
     String before = node.swarm().awaitRunning("writer", 1).getFirst().getId();
     assertThat(calls()).containsExactly("CreateVolume", "ControllerPublishVolume", "NodeStageVolume", "NodePublishVolume");
 
+    // A running task may not have written yet.
+    Path writers = store.volume("id-data").resolve("writers");
+    await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(writers).hasContent("writer"));
     machine.close();
     node.close();
     machine = lan.restart(machine);
@@ -98,7 +101,7 @@ class ClusterVolumesTest {
     node = newNode();
     await().atMost(Swarm.PATIENCE).ignoreExceptions().until(() ->
         node.swarm().running("writer").stream().map(Task::getId).anyMatch(id -> !id.equals(before)));
-    assertThat(store.volume("id-data").resolve("writers")).hasContent("writer\nwriter");
+    await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(writers).hasContent("writer\nwriter"));
     assertThat(calls()).endsWith("NodeStageVolume", "NodePublishVolume");
 
     node.swarm().removeAll();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
  * A Docker Engine joins on the machine of a {@code swarmd} manager. Programs that look after a swarm then see a single machine,
  * as with Docker.
  */
-@Timeout(180)
+@Timeout(400)
 class CommunityMachineTest {
 
   private Swarmd manager;

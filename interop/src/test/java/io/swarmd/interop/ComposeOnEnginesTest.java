@@ -94,7 +94,7 @@ class ComposeOnEnginesTest {
   }
 
   private static void awaitServices(User user, Map<String, String> replicas) {
-    await("the services run").atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(
+    await("the services run").atMost(Swarm.PATIENCE).ignoreExceptions().untilAsserted(() -> assertThat(
         user.types("stack", "services", "--format", "{{.Name}} {{.Replicas}}", "shop").orFail().lines()).map(String::strip)
         .containsExactlyInAnyOrderElementsOf(
             replicas.entrySet().stream().map(entry -> "shop_" + entry.getKey() + " " + entry.getValue()).toList()));
@@ -137,7 +137,7 @@ class ComposeOnEnginesTest {
   }
 
   private void removed(User user) {
-    await("nothing is left").atMost(Swarm.PATIENCE).untilAsserted(() -> {
+    await("nothing is left").atMost(Swarm.PATIENCE).ignoreExceptions().untilAsserted(() -> {
       for (String kind : List.of("service", "secret", "config")) {
         assertThat(user.types(kind, "ls", "-q").orFail()).isEmpty();
       }

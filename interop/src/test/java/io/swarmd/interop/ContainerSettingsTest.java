@@ -58,8 +58,8 @@ class ContainerSettingsTest {
     manager.enter("init");
     manager.swarm().awaitReady("able");
     Engine joined = engine("stock");
-    joined.join(manager.docker("swarm", "join-token", "-q", "worker").orFail(), lan.address(joined.machine()), manager.address())
-        .orFail();
+    Commands.joinedOrJoining(joined.join(manager.docker("swarm", "join-token", "-q", "worker").orFail(),
+        lan.address(joined.machine()), manager.address()));
     manager.swarm().awaitReady("stock");
     toys = new ToyDevices(manager.swarm(), (container, line) -> beside.in(container, line).orFail());
   }
@@ -151,7 +151,7 @@ class ContainerSettingsTest {
   @Tag("compose-files-20")
   void aContainerIsPrivileged() throws IOException {
     manager.swarm().swarmctl().shows("stack", "deploy", "--resolve-image", "never", "-c", file("privileged: true"), "shop");
-    await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(beside.docker("ps", "-aq", "--filter",
+    await().atMost(Swarm.PATIENCE).ignoreExceptions().untilAsserted(() -> assertThat(beside.docker("ps", "-aq", "--filter",
         "label=com.docker.swarm.service.name=shop_web").orFail().lines()).isNotEmpty().allSatisfy(container ->
             assertThat(beside.docker("inspect", "-f", "{{.HostConfig.Privileged}}", container).orFail()).isEqualTo("true")));
   }

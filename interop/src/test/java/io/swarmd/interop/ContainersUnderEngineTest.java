@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.swarmd.agent.engine.Engine;
 import io.swarmd.agent.engine.EngineImage;
+import io.swarmd.interop.stack.Restarts;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
@@ -65,7 +66,7 @@ class ContainersUnderEngineTest {
         .containsExactlyInAnyOrder("blue", "hush", "blue", "hush"));
 
     worker.kill();
-    worker.start();
+    Restarts.start(List.of(worker));
     stock.swarm().awaitReady(NODE);
     stock.swarm().awaitRunning("boxed", 2);
     assertThat(beside.containers("boxed")).containsExactlyInAnyOrderElementsOf(containers);

@@ -63,7 +63,7 @@ final class EngineSwarm implements AutoCloseable {
     String token = token("manager");
     managers.stream().skip(1).forEach(manager -> manager.enter("join", "--token", token, managers.getFirst().address()));
     starting.stream().map(CompletableFuture::join).forEach(engine -> engines.put(engine.machine().name(), engine));
-    engines.values().stream().map(engine -> CompletableFuture.runAsync(() -> join(engine).orFail())).toList()
+    engines.values().stream().map(engine -> CompletableFuture.runAsync(() -> Commands.joinedOrJoining(join(engine)))).toList()
         .forEach(CompletableFuture::join);
     IntStream.rangeClosed(1, managerCount).mapToObj(number -> "manager" + number).forEach(name ->
         swarm().swarmctl().shows("node", "drain", swarm().awaitReady(name).getId()));
@@ -133,8 +133,8 @@ final class EngineSwarm implements AutoCloseable {
 
   /** The leader. */
   Swarmd leader() {
-    await("a leader").atMost(Swarm.PATIENCE).ignoreExceptions().until(() -> leaderNumber() > 0);
-    return managers.get(leaderNumber() - 1);
+    return managers.get(await("a leader").atMost(Swarm.PATIENCE).ignoreExceptions()
+        .until(this::leaderNumber, number -> number > 0) - 1);
   }
 
   private int leaderNumber() {

@@ -125,7 +125,7 @@ class GossipRelayFailoverTest {
 
     mixed.node("s1").kill();
     awaitLost("s1");
-    assertThat(found()).as("tasks without a relay").hasSize(1);
+    await().atMost(NOTICED).untilAsserted(() -> assertThat(found()).as("tasks without a relay").hasSize(1));
     for (String name : OURS) {
       mixed.node(name).start();
       mixed.swarm().awaitReady(name);

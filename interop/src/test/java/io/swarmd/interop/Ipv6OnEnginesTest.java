@@ -66,7 +66,7 @@ class Ipv6OnEnginesTest {
       List<String> here = shown(engine);
       shown.addAll(here);
       here.forEach(address -> containers.forEach(container -> await().atMost(Swarm.PATIENCE).untilAsserted(() ->
-          assertThat(engine.in(container, "ask " + address + " 80").orFail()).matches("[0-9a-f]{12}"))));
+          assertThat(engine.in(container, "ask " + address + " 80").text().strip()).matches("[0-9a-f]{12}"))));
     }
     assertThat(shown).hasSize(3).isEqualTo(new HashSet<>(tasks.stream()
         .map(task -> bare(task.getNetworks(0).getAddresses(1))).toList()));

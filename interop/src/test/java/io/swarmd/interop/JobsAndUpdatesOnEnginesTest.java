@@ -47,9 +47,9 @@ class JobsAndUpdatesOnEnginesTest {
     swarm.awaitRunning(name, 2);
   }
 
-  /** Updates the service to a version that fails at once, so that the update fails. */
+  /** Updates the service to a version that cannot start. One that runs first could fail later than the next task is replaced. */
   private Output fail(String name, String reaction) {
-    return swarm.swarmctl().run("service", "update", name, "--args", "ls,/nowhere", "--update-parallelism", "1",
+    return swarm.swarmctl().run("service", "update", name, "--args", "/nowhere", "--update-parallelism", "1",
         "--update-delay", "2s", "--update-on-failure", reaction, "--wait");
   }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.TaskState;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,7 +50,9 @@ class LogsTest {
     ServiceSpec.Builder spec = Services.running("brief", 1, "sleep 2; echo late");
     spec.getTaskBuilder().getRestartBuilder().setCondition(RestartPolicy.RestartCondition.NONE);
     swarm.create(spec.build());
-    swarm.awaitRunning("brief", 1);
+    // The task is so short that a busy manager may never show it as running.
+    await().atMost(Swarm.PATIENCE).until(() -> swarm.tasks("brief").stream()
+        .anyMatch(task -> task.getStatus().getState().getNumber() >= TaskState.RUNNING_VALUE));
     String task = swarm.tasks("brief").getFirst().getId();
     assertThat(swarmctl.shows("task", "logs", "--raw", "--follow", task)).isEqualTo("late");
   }

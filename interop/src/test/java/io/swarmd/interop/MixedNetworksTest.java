@@ -74,8 +74,9 @@ class MixedNetworksTest {
   void anEngineThatJoinsFindsAMemberAtTheManagersAddress() throws IOException {
     String manager = mixed.lan().address(mixed.machine("s1"));
 
-    assertThat(Files.readString(mixed.engine("e2").log())).containsPattern("Node swarmd-[0-9a-f]+/" + manager + ", joined gossip")
-        .doesNotContain("Error in joining gossip cluster");
+    await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(Files.readString(mixed.engine("e2").log()))
+        .containsPattern("Node swarmd-[0-9a-f]+/" + manager + ", joined gossip"));
+    assertThat(Files.readString(mixed.engine("e2").log())).doesNotContain("Error in joining gossip cluster");
   }
 
   /** With IPVS, callers of virtual IPs have the address that their Engine has in the network. */

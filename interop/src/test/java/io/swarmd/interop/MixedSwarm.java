@@ -104,7 +104,8 @@ final class MixedSwarm implements AutoCloseable {
       nodes.get("s" + number).enter("join", "--token", token(number <= managers ? "manager" : "worker"), first.address());
     }
     starting.stream().map(CompletableFuture::join).forEach(engine -> engines.put(engine.machine().name(), engine));
-    engines.values().forEach(engine -> engine.join(token("worker"), lan.address(engine.machine()), first.address()).orFail());
+    engines.values().forEach(engine ->
+        Commands.joinedOrJoining(engine.join(token("worker"), lan.address(engine.machine()), first.address())));
     names().forEach(name -> swarm().awaitReady(name));
   }
 

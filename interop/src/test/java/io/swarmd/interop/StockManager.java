@@ -14,6 +14,9 @@ import java.util.List;
 /** An Engine that manages a swarm on the machine {@code stock}, to which more machines can be added. */
 final class StockManager implements AutoCloseable {
 
+  /** A worker that starts again keeps its tasks only if it is back within three of these periods. */
+  static final String HEARTBEAT = "20s";
+
   private static final int PORT = 2377;
 
   private final Folder folder;
@@ -28,8 +31,8 @@ final class StockManager implements AutoCloseable {
     Machine machine = lan.machine("stock");
     engine = new Engine(machine, folder.path().resolve("docker"));
     EngineImage.importInto(engine);
-    engine.docker("swarm", "init", "--advertise-addr", lan.address(machine), "--listen-addr", address()).orFail();
-    engine.docker("swarm", "update", "--dispatcher-heartbeat", "2s").orFail();
+    engine.docker("swarm", "init", "--advertise-addr", lan.address(machine), "--listen-addr", address(),
+        "--dispatcher-heartbeat", HEARTBEAT).orFail();
     channel = ControlSocket.channel(engine.controlSocket()).build();
   }
 
@@ -39,6 +42,11 @@ final class StockManager implements AutoCloseable {
 
   Engine engine() {
     return engine;
+  }
+
+  /** Sets the heartbeat period. A node gets it with its next heartbeat or session. */
+  void heartbeat(String period) {
+    Commands.inSequence(() -> engine.docker("swarm", "update", "--dispatcher-heartbeat", period)).orFail();
   }
 
   /** The swarm as seen through the Engine's control socket. */

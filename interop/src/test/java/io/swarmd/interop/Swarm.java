@@ -22,6 +22,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.testtools.CallDeadline;
+import io.swarmd.testtools.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +37,7 @@ import java.util.stream.Collectors;
 public record Swarm(Channel channel) {
 
   public static final Duration PATIENCE = Duration.ofSeconds(120);
-  private static final int CALL_SECONDS = 20;
+  private static final int CALL_SECONDS = Waits.PATIENCE_SECONDS;
 
   public ControlGrpc.ControlBlockingStub api() {
     return ControlGrpc.newBlockingStub(channel).withInterceptors(new CallDeadline(CALL_SECONDS));
@@ -92,11 +93,9 @@ public record Swarm(Channel channel) {
 
   /** Waits until a service has exactly this number of tasks that should run, all of them running. */
   public List<Task> awaitRunning(String service, int count) {
-    await(service + " runs " + count + " times").atMost(PATIENCE).ignoreExceptions().until(() -> {
-      List<Task> tasks = tasks(service);
-      return running(service).size() == count && tasks.stream().filter(TaskStates::wanted).count() == count;
-    });
-    return running(service);
+    return await(service + " runs " + count + " times").atMost(PATIENCE).ignoreExceptions().until(
+        () -> tasks(service).stream().filter(TaskStates::wanted).toList(),
+        wanted -> wanted.size() == count && wanted.stream().allMatch(task -> task.getStatus().getState() == TaskState.RUNNING));
   }
 
   /** The containers of a service's running tasks. */

@@ -14,6 +14,10 @@ import java.time.Instant;
 public record Swarmctl(Channel channel) {
 
   public Output run(String... line) {
+    return Commands.inSequence(() -> runOnce(line));
+  }
+
+  private Output runOnce(String... line) {
     ByteArrayOutputStream written = new ByteArrayOutputStream();
     PrintStream both = new PrintStream(written, true, StandardCharsets.UTF_8);
     CommandContext session = new CommandContext(InputStream.nullInputStream(), both, both, name -> null, socket -> channel,

@@ -56,6 +56,8 @@ class SwarmctlOnEngineTest {
 
   @Test
   void nodes() {
+    // Another test may just have restarted the Engine.
+    swarm.awaitReady("stock");
     String node = swarmctl.shows("node", "ls", "--quiet").lines().findFirst().orElseThrow();
     assertThat(swarmctl.shows("node", "ls")).contains("stock", "READY", "ACTIVE", "REACHABLE *");
     assertThat(swarmctl.shows("node", "inspect", node)).contains("stock", "linux");

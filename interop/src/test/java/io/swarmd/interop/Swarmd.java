@@ -111,7 +111,7 @@ public final class Swarmd implements AutoCloseable {
   public Output docker(Path program, String... words) {
     List<String> line = new ArrayList<>(List.of(program.toString(), "-H", dockerHost()));
     line.addAll(List.of(words));
-    return machine.run(line.toArray(String[]::new));
+    return Commands.inSequence(() -> machine.run(line.toArray(String[]::new)));
   }
 
   /**
@@ -123,10 +123,7 @@ public final class Swarmd implements AutoCloseable {
     List<String> line = new ArrayList<>(List.of("swarm", command, "--listen-addr", address(), "--advertise-addr",
         address()));
     line.addAll(List.of(words));
-    Output entered = docker(line.toArray(String[]::new));
-    if (!entered.text().contains("will continue in the background")) {
-      entered.orFail();
-    }
+    Commands.joinedOrJoining(docker(line.toArray(String[]::new)));
   }
 
   /** The swarm as seen through this manager. */

@@ -12,6 +12,7 @@ import io.swarmd.csi.folders.FolderDriver;
 import io.swarmd.csi.folders.FolderDriver.Settings;
 import io.swarmd.csi.folders.FolderPlugin;
 import io.swarmd.csi.folders.FolderStore;
+import io.swarmd.interop.stack.Restarts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,10 +122,11 @@ class VolumesUnderEngineTest {
           folder.path().resolve("driver.log"), FolderDriver.command(socket, store, Settings.of(NODE)));
       Task task = run("--mount", "type=cluster,source=data,target=" + target, "host", "sh", "-c",
           "while sleep 0.1; do date +%N > " + target + "/now; done");
-      worker.kill();
-      worker.start();
-      swarm.awaitReady(NODE);
       Path now = store.volume("id-data").resolve("now");
+      await().atMost(Swarm.PATIENCE).until(() -> Files.exists(now));
+      worker.kill();
+      Restarts.start(List.of(worker));
+      swarm.awaitReady(NODE);
       String before = Files.readString(now);
       await().atMost(Swarm.PATIENCE).until(() -> !Files.readString(now).equals(before));
       assertThat(swarm.awaitRunning("writer", 1)).extracting(Task::getId).containsExactly(task.getId());
@@ -142,15 +144,17 @@ class VolumesUnderEngineTest {
     try (Engine other = stock.another(NODE); Swarmd worker = stock.workerWith(other, NODE)) {
       install(other, NODE);
       run("--mount", "type=cluster,source=data,target=/data", "tools", "sh", "-c", "echo one > /data/one; exec sleep 1000");
+      String first = other.container("writer").orElseThrow();
+      await().atMost(Swarm.PATIENCE).until(() -> other.in(first, "cat /data/one").text().strip().equals("one"));
       other.docker("plugin", "disable", "--force", "folders").orFail();
       other.docker("plugin", "enable", "folders").orFail();
-      String first = other.container("writer").orElseThrow();
       assertThat(other.in(first, "cat /data/one").orFail()).isEqualTo("one");
 
       engine.docker("service", "scale", "--detach", "writer=2").orFail();
       swarm.awaitRunning("writer", 2);
-      assertThat(other.containers("writer")).hasSize(2).allSatisfy(
-          container -> assertThat(other.in(container, "cat /data/one").orFail()).isEqualTo("one"));
+      // The second task empties the file before it writes.
+      await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(other.containers("writer")).hasSize(2).allSatisfy(
+          container -> assertThat(other.in(container, "cat /data/one").orFail()).isEqualTo("one")));
       swarm.removeAll();
       await().atMost(Swarm.PATIENCE).until(() -> calls().getLast().equals("ControllerUnpublishVolume"));
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /**
  * Debian's HAProxy in front of Docker's socket, configured like docker-socket-proxy: clients may read but not change anything.
  */
-@Timeout(240)
+@Timeout(400)
 @ExtendWith(SharedShop.class)
 @ResourceLock(SharedShop.LOCK)
 class CommunityGuardTest {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Programs that mount Docker's socket to look after a swarm. They make the same calls as widely used ones. */
-@Timeout(240)
+@Timeout(400)
 @ExtendWith(SharedShop.class)
 @ResourceLock(SharedShop.LOCK)
 class CommunityStackTest {

@@ -292,8 +292,9 @@ class ContainerAccessTest {
     } finally {
       process.destroyForcibly();
     }
-    assertThat(entry.docker("exec", container, "bash", "-c", "echo again").orFail()).as("the new leader asks nodes, too")
-        .isEqualTo("again");
+    // The node may not have found the new leader yet.
+    await("the new leader asks nodes, too").atMost(Swarm.PATIENCE).ignoreExceptions().untilAsserted(() ->
+        assertThat(entry.docker("exec", container, "bash", "-c", "echo again").orFail()).isEqualTo("again"));
   }
 
   private static void send(OutputStream stream, String line) throws IOException {

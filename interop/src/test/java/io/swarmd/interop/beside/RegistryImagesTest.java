@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.swarmd.agent.engine.Engine;
 import io.swarmd.agent.engine.Machine;
+import io.swarmd.interop.Commands;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.stack.MachineSwarm;
@@ -47,8 +48,8 @@ class RegistryImagesTest {
         machines.client(), machines.ipv4(machines.client()), machines.folder().resolve("registry"));
     Machine machine = machines.lan().machine("stock");
     stock = new Engine(machine, machines.folder().resolve("stock"), program);
-    stock.join(manager.docker("swarm", "join-token", "-q", "worker").orFail().strip(), machines.ipv4(machine), manager.address())
-        .orFail();
+    Commands.joinedOrJoining(stock.join(manager.docker("swarm", "join-token", "-q", "worker").orFail().strip(),
+        machines.ipv4(machine), manager.address()));
     machines.swarm().awaitReady("stock");
   }
 

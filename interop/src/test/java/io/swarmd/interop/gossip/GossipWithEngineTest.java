@@ -113,8 +113,8 @@ class GossipWithEngineTest implements GossipListener {
 
     await().atMost(PATIENCE).untilAsserted(() -> assertThat(endpoints).extracting(known -> known.endpoint().peer())
         .contains(new Peer(ip(CONTAINER_ADDRESS), 24, "02:42:0a:09:00:4d", ip(THERE))));
-    assertThat(endpoints).as("its load balancer, too").hasSize(2).extracting(EngineEndpoint::engine)
-        .containsOnly(members.getFirst());
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(endpoints).as("its load balancer, too").hasSize(2)
+        .extracting(EngineEndpoint::engine).containsOnly(members.getFirst()));
   }
 
   @Test
@@ -147,7 +147,7 @@ class GossipWithEngineTest implements GossipListener {
     announce(IntStream.range(80, 250).toArray());
 
     await().atMost(PATIENCE).untilAsserted(() -> assertThat(engine.lookUp("web.249")).containsExactly("10.9.0.249"));
-    assertThat(engine.lookUp("web.80")).containsExactly("10.9.0.80");
+    awaitAddresses("web.80", "10.9.0.80");
   }
 
   @Test
@@ -175,10 +175,12 @@ class GossipWithEngineTest implements GossipListener {
     announce(10);
     awaitAddresses("tasks.web", "10.9.0.10");
 
+    // A busy Engine may have suspected the member of an earlier test.
+    int earlier = engine.log().length();
     gossip.close();
 
     awaitAddresses("tasks.web");
-    assertThat(engine.log()).doesNotContain("Suspect swarmd-");
+    assertThat(engine.log().substring(earlier)).doesNotContain("Suspect swarmd-");
   }
 
   @Override

@@ -42,6 +42,8 @@ final class PodmanSwarm implements AutoCloseable {
 
   private PodmanSwarm() throws IOException {
     machines = MachineSwarm.start(1, 4, this::prepare);
+    // A node that starts again keeps its tasks only if it is back within three periods.
+    machines.heartbeat("20s");
   }
 
   static PodmanSwarm start() throws IOException {

@@ -15,6 +15,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.ToyDevices;
 import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.stack.Restarts;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.Tools;
 import java.io.IOException;
@@ -143,7 +144,8 @@ class PodmanTest {
   void aContainerThatFailsIsReplaced() {
     swarm.create("quits", "while [ ! -e /tmp/quit ]; do sleep 0.1; done; exit 3", on(FOUND));
     Task first = only("quits");
-    swarm.in(FOUND, "quits", "touch /tmp/quit").orFail();
+    // The container may end before this command does, and then kills it.
+    swarm.in(FOUND, "quits", "touch /tmp/quit");
     awaitOther("quits", first);
     assertThat(swarm.swarm().tasks("quits")).anySatisfy(task -> {
       assertThat(task.getStatus().getState()).isEqualTo(TaskState.FAILED);
@@ -222,6 +224,7 @@ class PodmanTest {
       swarm.awaitAnswer(entry, 8081);
       assertThat(swarm.ask(entry, 8081).text().strip()).isEqualTo(client);
     }
+    swarm.awaitAnswer(FOUND, 8082);
     assertThat(swarm.ask(FOUND, 8082).text().strip()).isEqualTo(client);
   }
 
@@ -247,7 +250,7 @@ class PodmanTest {
     swarm.awaitAnswer(LINKED, 8083);
     int failures = swarm.failuresDuring(LINKED, 8083, () -> {
       swarm.node(LINKED).kill();
-      swarm.node(LINKED).start();
+      Restarts.start(List.of(swarm.node(LINKED)));
       swarm.swarm().awaitReady(LINKED);
     });
     assertThat(failures).isZero();
@@ -272,7 +275,7 @@ class PodmanTest {
   @Tag("podman-12")
   void anUpdateThatStartsFirstFailsNoRequest() {
     swarm.create("updated", "exec serve 80", on(FOUND), "--publish", "8086:80", "--update-order", "start-first",
-        "--update-monitor", "1s", "--health-cmd", "ask 127.0.0.1 80", "--health-interval", "1s");
+        "--update-monitor", "1s", "--health-cmd", "ask 127.0.0.1 80", "--health-interval", "1s", "--health-retries", "60");
     Task former = only("updated");
     swarm.awaitAnswer(LINKED, 8086);
     assertThat(swarm.failuresDuring(LINKED, 8086, () -> {
@@ -307,7 +310,7 @@ class PodmanTest {
     swarm.node(FOUND).docker("run", "-d", "--name", "tool", "--network", "hand", EngineImage.NAME, "sleep", "1000").orFail();
     await("it reaches the service").atMost(Swarm.PATIENCE)
         .until(() -> swarm.podman(FOUND).docker("exec", "tool", "ask", "db", "80").text().strip().equals("the-db"));
-    assertThat(swarm.in(DOCKER, "db", "getent hosts tool").succeeded()).isTrue();
+    await("the service finds it").atMost(Swarm.PATIENCE).until(() -> swarm.in(DOCKER, "db", "getent hosts tool").succeeded());
     swarm.node(FOUND).docker("rm", "-f", "tool");
     swarm.swarm().remove("db");
     await("its address is given back").atMost(Swarm.PATIENCE)

@@ -11,6 +11,7 @@ import io.swarmd.agent.engine.Output;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -59,10 +60,17 @@ class PythonProgramsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"test_swarm", "test_services", "test_networks"})
-  void everyCallIsAnswered(String program) {
+  void everyCallIsAnswered(String program) throws IOException, InterruptedException {
     Path programs = Path.of(PythonProgramsTest.class.getResource("/docker-py").getPath());
     List<String> command = List.of("env", "--chdir=" + programs, "PYTHONDONTWRITEBYTECODE=1",
         "DOCKER_HOST=" + node.dockerHost(), "IMAGE=" + EngineImage.NAME, PYTHON, "-W", "ignore", "-m", "unittest", program);
-    machine.run(command.toArray(String[]::new)).orFail();
+    // A program has many tests, so it may take longer than a single command is allowed to.
+    Path log = folder.path().resolve(program + ".log");
+    Process process = machine.command(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try {
+      new Output(process.waitFor(), Files.readString(log)).orFail();
+    } finally {
+      process.destroyForcibly();
+    }
   }
 }

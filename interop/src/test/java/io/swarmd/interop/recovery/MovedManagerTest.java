@@ -75,7 +75,7 @@ class MovedManagerTest {
     String now = move(machine, old);
     try (Swarmd moved = swarmd(machine, now, "--advertise-remote-api", now + ":" + Swarmd.PORT)) {
       moved.swarm().awaitReady("m1");
-      assertThat(listening(machine)).containsExactly(moved.address());
+      await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(listening(machine)).containsExactly(moved.address()));
       assertThat(moved.docker("info", "--format", "{{.Swarm.NodeAddr}}").orFail()).isEqualTo(now);
       aWorkerMovesToo(moved);
     }
@@ -143,7 +143,7 @@ class MovedManagerTest {
       ManagedChannel channel = ControlSocket.channel(socket).build();
       try {
         new Swarm(channel).awaitReady("w1");
-        assertThat(listening(machine)).containsExactly("*:2377");
+        await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(listening(machine)).containsExactly("*:2377"));
       } finally {
         channel.shutdownNow();
         restored.kill();
@@ -165,6 +165,9 @@ class MovedManagerTest {
       String token = first.docker("swarm", "join-token", "-q", "manager").orFail();
       managers.stream().skip(1).forEach(other -> other.enter("join", "--token", token, first.address()));
       managers.forEach(manager -> first.swarm().awaitReady(manager.machine().name()));
+      await("all three are managers").atMost(Swarm.PATIENCE).untilAsserted(() ->
+          assertThat(first.docker("node", "ls", "--format", "{{.ManagerStatus}}").text().lines())
+              .containsExactlyInAnyOrder("Leader", "Reachable", "Reachable"));
 
       lan.unplug(first.machine());
       assertThat(managers.get(1).docker("node", "ls", "--format", "{{.Hostname}}").orFail().lines())

@@ -164,7 +164,9 @@ class Ipv4AndIpv6Test {
           assertThat(in("plain", "/usr/bin/python3", "-c", PING, address, "100").text()).isEqualTo("100"));
       assertThat(in("plain", "/usr/bin/python3", "-c", PING, address, "" + MTU).text()).isEqualTo("" + MTU);
       assertThat(in("plain", "/usr/bin/python3", "-c", PING, address, "" + (MTU + 1)).text()).isEqualTo("EMSGSIZE");
-      assertThat(in("plain", "perl", "-e", ASK, address).text()).isEqualTo("boxed 1000000");
+      // The kernel answers echoes before the program listens.
+      await().atMost(Swarm.PATIENCE).untilAsserted(() ->
+          assertThat(in("plain", "perl", "-e", ASK, address).text()).isEqualTo("boxed 1000000"));
     }
   }
 

@@ -66,7 +66,9 @@ class ProcessAccessTest {
 
   @Test
   void aCommandIsWithTheTask() {
-    Output output = exec("-w", "/tmp", "web", "sh", "-c", "hostname; id -un; pwd; ps -e -o comm=; exit 7");
+    Output output = await("the shell has started Python").atMost(Swarm.PATIENCE).until(
+        () -> exec("-w", "/tmp", "web", "sh", "-c", "hostname; id -un; pwd; ps -e -o comm=; exit 7"),
+        seen -> seen.text().contains("python3"));
     assertThat(output.text().lines().map(String::strip)).startsWith("lonely", "daemon", "/tmp").contains("python3")
         .doesNotContain("java");
     assertThat(output.exitCode()).isEqualTo(7);

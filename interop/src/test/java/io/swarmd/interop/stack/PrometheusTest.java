@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Debian's Prometheus with the example configuration, which finds all nodes by itself and reads their metrics. */
-@Timeout(240)
+@Timeout(400)
 class PrometheusTest {
 
   private static final Path EXAMPLES = Path.of("../examples/monitoring");

@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Restarts daemons and waits until managers accept them. Before that, managers list the nodes in their old state. */
-final class Restarts {
+public final class Restarts {
 
   private Restarts() {}
 
-  static void start(List<Swarmd> ended) {
+  public static void start(List<Swarmd> ended) {
     Map<Swarmd, Long> before = ended.stream().collect(Collectors.toMap(node -> node, Restarts::timesLetIn));
     ended.forEach(Swarmd::start);
     await("all are let in").atMost(Swarm.PATIENCE)

@@ -79,11 +79,13 @@ class ShopTest {
     Task web = shop.task("web");
     assertThat(names(web, "catalog")).hasSize(1).isEqualTo(names(web, "goods"))
         .doesNotContainAnyElementsOf(addresses("catalog"));
-    assertThat(names(web, "tasks.catalog")).hasSize(2).isSubsetOf(addresses("catalog"));
+    // A node learns of a running task later than the leader.
+    await().atMost(Swarm.PATIENCE).untilAsserted(() ->
+        assertThat(names(web, "tasks.catalog")).hasSize(2).isSubsetOf(addresses("catalog")));
     assertThat(names(web, "store")).as("a service of another network").isEmpty();
     Task catalog = shop.task("catalog");
-    assertThat(names(catalog, "worker")).as("a service without a virtual IP").hasSize(2)
-        .isEqualTo(addresses("worker"));
+    await().atMost(Swarm.PATIENCE).untilAsserted(() ->
+        assertThat(names(catalog, "worker")).as("a service without a virtual IP").hasSize(2).isEqualTo(addresses("worker")));
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.agent.engine.Engine;
 import io.swarmd.agent.engine.EngineImage;
 import io.swarmd.agent.engine.Machine;
+import io.swarmd.interop.Commands;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import java.io.IOException;
@@ -86,7 +87,7 @@ class TakeOverAndBackTest {
       Engine last = swarm.beside(DockerSwarm.LAST, "m1",
           Stream.concat(Stream.of("nsenter", "--net=/run/netns/inner"), Engine.program().stream()).toList());
       swarm.joinAsLast(last, "0.0.0.0");
-      last.docker("node", "demote", idOf(swarm.engine("m1"))).orFail();
+      Commands.inSequence(() -> last.docker("node", "demote", idOf(swarm.engine("m1")))).orFail();
       await("one manager").atMost(Swarm.PATIENCE).until(() ->
           last.docker("node", "ls", "--filter", "role=manager", "-q").text().lines().count() == 1);
       swarm.awaitWorker("m1");

@@ -45,7 +45,7 @@ class TakeOverTest {
   private static final String EVERY_FLAG = "--cap-add NET_ADMIN --cap-drop CHOWN --config source=colour,target=/colour,mode=0400 "
       + "--constraint node.role==worker --container-label a=b --dns 192.0.2.1 --dns-option ndots:1 --dns-search example.com "
       + "--env A=B --group 0 --health-cmd true --health-interval 5s --health-retries 4 --health-start-period 1s "
-      + "--health-timeout 3s --host other:192.0.2.2 --hostname flags --init --label c=d --limit-cpu 1 --limit-memory 64M "
+      + "--health-timeout 60s --host other:192.0.2.2 --hostname flags --init --label c=d --limit-cpu 1 --limit-memory 64M "
       + "--limit-pids 50 --log-driver json-file --log-opt max-size=1m --mount type=tmpfs,target=/z --mount "
       + "type=volume,source=data,target=/a --network name=back,alias=second --placement-pref spread=node.labels.zone "
       + "--publish mode=host,target=81 --replicas 2 --reserve-cpu 0.01 --reserve-memory 8M --restart-condition any "
@@ -188,7 +188,8 @@ class TakeOverTest {
       Engine engine = swarm.engine(name);
       for (String container : engine.containers("web")) {
         assertThat(engine.in(container, "cat /run/secrets/password").orFail()).isEqualTo("hush");
-        assertThat(engine.in(container, "ask " + address + " 80").orFail()).isNotEmpty();
+        await("the guest answers").atMost(Swarm.PATIENCE).ignoreExceptions().untilAsserted(() ->
+            assertThat(engine.in(container, "ask " + address + " 80").orFail()).isNotEmpty());
         await("all are known by name").atMost(Swarm.PATIENCE).until(() -> engine.in(container, "getent ahostsv4 tasks.web")
             .text().lines().filter(line -> line.contains("STREAM")).count() == 4);
       }

@@ -1,0 +1,33 @@
+package io.swarmd.interop;
+
+import io.swarmd.agent.engine.Output;
+import java.util.function.Supplier;
+
+/** Treats the answers that commands give on a busy machine as a user would. */
+public final class Commands {
+
+  private static final int MOST_ATTEMPTS = 20;
+
+  private Commands() {}
+
+  /** Repeats a command while it is refused because the swarm wrote its object between the command's reading and writing. */
+  public static Output inSequence(Supplier<Output> command) {
+    Output output = command.get();
+    for (int attempt = 1; attempt < MOST_ATTEMPTS && isOutOfSequence(output); attempt++) {
+      output = command.get();
+    }
+    return output;
+  }
+
+  private static boolean isOutOfSequence(Output output) {
+    return !output.succeeded()
+        && (output.text().contains("update out of sequence") || output.text().contains("somebody changed it at the same time"));
+  }
+
+  /** Fails unless a node has joined or still joins. Docker waits only 20 s, so the caller must wait for the node. */
+  public static void joinedOrJoining(Output join) {
+    if (!join.text().contains("will continue in the background")) {
+      join.orFail();
+    }
+  }
+}
