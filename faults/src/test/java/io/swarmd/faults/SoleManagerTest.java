@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -28,20 +27,23 @@ class SoleManagerTest {
   void itRemainsLeaderAfterAPause() throws IOException {
     try (Managers managers = Managers.start(Path.of("target", "faults", "sole").toAbsolutePath(), 1, false)) {
       ManagerProcess manager = managers.leader();
-      long term = leadingTerm(manager).orElseThrow();
+      long term = leadingTerm(manager);
       manager.pause();
       Polling.letLast(PAUSE);
       manager.resume();
       List<Long> terms = new ArrayList<>();
       Polling.within(AFTERWARDS, () -> {
-        leadingTerm(manager).ifPresent(terms::add);
+        terms.add(leadingTerm(manager));
         return false;
       });
       assertThat(terms).isNotEmpty().containsOnly(term);
     }
   }
 
-  private static Optional<Long> leadingTerm(ManagerProcess manager) {
-    return manager.describe(false).map(DescribeReplicaResponse::getLeadingTerm);
+  /** Waits for an answer, which a busy machine may delay beyond the deadline of one call. */
+  private static long leadingTerm(ManagerProcess manager) {
+    List<DescribeReplicaResponse> answers = new ArrayList<>();
+    Polling.until("an answer of the manager", () -> manager.describe(false).map(answers::add).isPresent());
+    return answers.getFirst().getLeadingTerm();
   }
 }

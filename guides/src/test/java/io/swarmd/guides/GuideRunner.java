@@ -16,6 +16,8 @@ final class GuideRunner {
   /** Output that is written into a page must have been the same for this long. */
   private static final Duration SETTLED = Duration.ofSeconds(15);
   private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
+  /** The swarm itself changed the object between the read and the write of a command. The reader is told to repeat it. */
+  private static final Pattern COLLISION = Pattern.compile("^Error: .*somebody changed it at the same time");
   private static final Pattern TOKEN = Pattern.compile("SWMTKN-1-\\S+");
 
   private final boolean writes;
@@ -60,6 +62,7 @@ final class GuideRunner {
         start(name, " --join-addr " + machines.address("m1") + ":4242 --join-token " + tokens.getLast());
       }
       awaitNodes(GuideMachines.MANAGERS, "REACHABLE");
+      awaitNodes(GuideMachines.MANAGERS, "READY");
       awaitNodes(GuideMachines.WORKERS, "READY");
       swarmRuns = true;
     }
@@ -115,7 +118,7 @@ final class GuideRunner {
 
   private List<String> run(Step step) throws IOException {
     if (!step.reads()) {
-      return repeat(step.machine(), step.command(), lines -> true, Duration.ZERO);
+      return repeat(step.machine(), step.command(), lines -> lines.stream().noneMatch(COLLISION.asPredicate()), PATIENCE);
     }
     if (!writes) {
       return repeat(step.machine(), step.command(), lines -> OutputComparison.alike(step.shown(), lines), PATIENCE);

@@ -1,5 +1,6 @@
 package io.swarmd.network;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 
 /** Two machines, simulated by network namespaces of the real kernel, with tasks in a common network. */
-@Timeout(120)
+@Timeout(TEST_SECONDS)
 abstract class CarryingMachines {
 
   static final String VIRTUAL = "10.0.7.100";

@@ -1,5 +1,6 @@
 package io.swarmd.network;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -47,7 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Three nodes of one cluster, of which the first has an image. */
-@Timeout(120)
+@Timeout(TEST_SECONDS)
 @Tag("longer")
 class DirectImagesTest {
 

@@ -20,6 +20,7 @@ final class Pings implements AutoCloseable {
 
   private final DatagramChannel channel;
   private final ScheduledExecutorService sender = Executors.newSingleThreadScheduledExecutor();
+  private long questions;
   private long answers;
   private long lastNanos = System.nanoTime();
   private long longestNanos;
@@ -55,6 +56,7 @@ final class Pings implements AutoCloseable {
   }
 
   private synchronized void asked() {
+    questions++;
     mostUnanswered = Math.max(mostUnanswered, unanswered++);
   }
 
@@ -84,8 +86,19 @@ final class Pings implements AutoCloseable {
     return Duration.ofMillis(PAUSE_MILLIS).multipliedBy(mostUnanswered);
   }
 
+  /** Like {@link #longestUnanswered}, but datagrams whose answers came late do not count. */
+  synchronized Duration longestLoss() {
+    return Duration.ofMillis(PAUSE_MILLIS).multipliedBy(Math.min(mostUnanswered, questions - answers));
+  }
+
+  /** Sends nothing more, but still receives answers. */
+  void stopAsking() {
+    sender.shutdown();
+  }
+
   /** Measures from now on. */
   synchronized void begin() {
+    questions = 0;
     answers = 0;
     longestNanos = 0;
     unanswered = 0;

@@ -1,5 +1,6 @@
 package io.swarmd.network;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -138,11 +139,11 @@ class SitesTest extends TunnelMachines {
     awaitAnswer(one, ENCRYPTED, 6);
     try (Pings pings = new Pings(one, ENCRYPTED, 6)) {
       site.connect(false);
-      await().atMost(SWITCH).until(() -> !unreachable(11).isEmpty());
+      await().atMost(SWITCH.plus(PATIENCE)).until(() -> !unreachable(11).isEmpty());
       site.connect(true);
       pings.begin();
       pings.awaitMore(10);
-      assertThat(pings.longestUnanswered()).isLessThan(Duration.ofSeconds(15));
+      assertInterruptedLessThan(pings, Duration.ofSeconds(15));
     }
   }
 
@@ -182,7 +183,7 @@ class SitesTest extends TunnelMachines {
       restart(2);
       restart(3);
       pings.awaitMore(100);
-      assertThat(pings.longestUnanswered()).isLessThan(Duration.ofSeconds(1));
+      assertInterruptedLessThan(pings, Duration.ofSeconds(1));
     }
   }
 

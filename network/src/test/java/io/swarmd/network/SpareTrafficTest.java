@@ -45,10 +45,13 @@ class SpareTrafficTest extends CarryingMachines {
     NetworkNamespace first = run(1, 5);
     await().until(() -> waysOut().size() == 2);
     Set<String> before = waysOut();
+    List<String> made = openNamespaces();
 
     NetworkNamespace taken = run(1, 6);
 
-    assertThat(waysOut()).as("nothing new was made").isEqualTo(before);
+    // The node may already have made the next one.
+    assertThat(waysOut()).containsAll(before);
+    assertThat(made).as("it was made before").contains("net:[" + Files.getAttribute(taken.path(), "unix:ino") + "]");
     NetworkNamespace other = run(2, 7);
     update(6, 7);
     awaitAnswer(taken, "10.0.7.7", "7");
@@ -76,7 +79,7 @@ class SpareTrafficTest extends CarryingMachines {
   void nothingIsLeftOfFiftyTasksAtOnce() throws IOException {
     run(1, 5);
     await().until(() -> waysOut().size() == 2);
-    long before = openNamespaces();
+    int before = openNamespaces().size();
     List<Integer> hosts = IntStream.range(100, 100 + AT_ONCE).boxed().toList();
 
     hosts.parallelStream().forEach(host -> nodes.get(1).open(task(host)));
@@ -86,23 +89,23 @@ class SpareTrafficTest extends CarryingMachines {
     hosts.parallelStream().forEach(host -> nodes.get(1).release("task" + host));
     await().until(() -> waysOut().size() == 2);
     // Files that other tests left to the garbage collector may go meanwhile.
-    await().untilAsserted(() -> assertThat(openNamespaces()).isLessThanOrEqualTo(before));
+    await().untilAsserted(() -> assertThat(openNamespaces()).hasSizeLessThanOrEqualTo(before));
     nodes.get(1).close();
     await().until(() -> waysOut().size() == 1);
   }
 
-  /** Returns how many files of network namespaces this process has open. */
-  private static long openNamespaces() throws IOException {
+  /** Returns the network namespace of each file that this process has open for one. */
+  private static List<String> openNamespaces() throws IOException {
     try (Stream<Path> files = Files.list(Path.of("/proc/self/fd"))) {
-      return files.filter(file -> {
+      return files.map(file -> {
         try {
-          return Files.readSymbolicLink(file).toString().startsWith("net:");
+          return Files.readSymbolicLink(file).toString();
         } catch (NoSuchFileException closed) {
-          return false;
+          return "";
         } catch (IOException failed) {
           throw new IllegalStateException(failed);
         }
-      }).count();
+      }).filter(target -> target.startsWith("net:")).toList();
     }
   }
 }

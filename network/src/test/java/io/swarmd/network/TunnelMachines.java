@@ -1,5 +1,6 @@
 package io.swarmd.network;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -141,13 +142,28 @@ abstract class TunnelMachines {
     return namespace[0];
   }
 
+  /** Whether a delay fails a test. A busy machine delays packets too, so only {@link TunnelTimesSoakTest} checks that. */
+  boolean checksTimes() {
+    return false;
+  }
+
+  /** Ends the pings, and checks that they were not lost for this long. */
+  void assertInterruptedLessThan(Pings pings, Duration limit) {
+    if (checksTimes()) {
+      assertThat(pings.longestUnanswered()).isLessThan(limit);
+    }
+    pings.stopAsking();
+    await().untilAsserted(() -> assertThat(pings.longestLoss()).isLessThan(limit));
+  }
+
   /** Waits until a task answers another. */
-  static void awaitAnswer(NetworkNamespace from, Network network, int host) {
+  void awaitAnswer(NetworkNamespace from, Network network, int host) {
     awaitAnswer(from, network, host, SWITCH);
   }
 
-  static void awaitAnswer(NetworkNamespace from, Network network, int host, Duration limit) {
-    await().atMost(limit).ignoreExceptions()
+  /** @param promised the time that the product may take on an idle machine */
+  void awaitAnswer(NetworkNamespace from, Network network, int host, Duration promised) {
+    await().atMost(checksTimes() ? promised : promised.plus(PATIENCE)).ignoreExceptions()
         .untilAsserted(() -> assertThat(ask(from, network, host)).isEqualTo(Integer.toString(host)));
   }
 

@@ -61,7 +61,7 @@ class TunnelTrafficTest extends TunnelMachines {
       restart(1);
       restart(2);
       pings.awaitMore(20);
-      assertThat(pings.longestUnanswered()).isLessThan(Duration.ofMillis(500));
+      assertInterruptedLessThan(pings, Duration.ofMillis(500));
     }
   }
 
@@ -120,7 +120,7 @@ class TunnelTrafficTest extends TunnelMachines {
 
       await().atMost(SWITCH).until(() -> peers(1).size() == 1001);
       pings.awaitMore(10);
-      assertThat(pings.longestUnanswered()).isLessThan(Duration.ofSeconds(1));
+      assertInterruptedLessThan(pings, Duration.ofSeconds(1));
     }
   }
 

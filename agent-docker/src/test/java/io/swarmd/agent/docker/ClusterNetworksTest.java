@@ -19,6 +19,9 @@ import org.junit.jupiter.api.Test;
 @Tag("longer")
 class ClusterNetworksTest extends NetworkedEngine {
 
+  /** A task runs before its program listens. */
+  private static final String ASK_SERVER = "until ask 10.9.0.7 80; do sleep 0.1; done";
+
   @Test
   @Tag("containers-19")
   void tasksMeetAtTheirAddresses() {
@@ -30,7 +33,7 @@ class ClusterNetworksTest extends NetworkedEngine {
         .setPublishMode(PortConfig.PublishMode.HOST));
     node.assign(server);
     node.await(server, TaskState.RUNNING);
-    Task.Builder client = shell("ask 10.9.0.7 80; cat /proc/net/if_inet6", QUICK_END)
+    Task.Builder client = shell(ASK_SERVER + "; cat /proc/net/if_inet6", QUICK_END)
         .addNetworks(overlay("back", "10.9.0.8/24", "fd00:9::8/64"));
     node.assign(client);
     node.await(client, TaskState.COMPLETE);
@@ -51,31 +54,31 @@ class ClusterNetworksTest extends NetworkedEngine {
     node.remove(client);
     node.remove(server);
     await().atMost(TIMEOUT).until(() -> engineNetworks().isEmpty());
-    assertThat(networks.hasLinks()).isFalse();
+    await().atMost(TIMEOUT).until(() -> !networks.hasLinks());
   }
 
   @Test
   @Tag("containers-16")
   void whatKeepsAContainerFromANetworkIsToldAndNothingIsLeft() {
     engine.docker("network", "create", "taken").orFail();
-    Task.Builder clashing = shell("sleep 60", QUICK_END).addNetworks(overlay("taken", "10.9.0.7/24"));
-    Task.Builder refused = shell("sleep 60", QUICK_END)
+    Task.Builder clashing = shell("sleep 600", QUICK_END).addNetworks(overlay("taken", "10.9.0.7/24"));
+    Task.Builder refused = shell("sleep 600", QUICK_END)
         .addNetworks(overlay("front", "10.9.0.8/24")).addNetworks(overlay("full", "10.9.0.8/24"));
-    Task.Builder homeless = shell("sleep 60", QUICK_END).addNetworks(overlay("back"));
+    Task.Builder homeless = shell("sleep 600", QUICK_END).addNetworks(overlay("back"));
     List.of(clashing, refused, homeless).forEach(node::assign);
     assertThat(node.await(clashing, TaskState.REJECTED).getErr())
         .startsWith("this node's Engine has another network named taken, of the driver bridge");
     assertThat(node.await(refused, TaskState.FAILED).getErr()).contains("network full has no room");
     assertThat(node.await(homeless, TaskState.FAILED).getErr())
         .contains("task " + homeless.getId() + " has no address in this network");
-    assertThat(networks.hasLinks()).isFalse();
+    await().atMost(TIMEOUT).until(() -> !networks.hasLinks());
     engine.docker("network", "rm", "taken").orFail();
   }
 
   /** A network with a gateway replaces the Engine's default bridge. */
   @Test
   void aTaskThatSomebodyConnectsElsewhereIsReachedThere() {
-    Task.Builder task = shell("sleep 60", QUICK_END).addNetworks(overlay("back", "10.9.0.7/24"));
+    Task.Builder task = shell("sleep 600", QUICK_END).addNetworks(overlay("back", "10.9.0.7/24"));
     node.assign(task);
     node.await(task, TaskState.RUNNING);
     await().atMost(TIMEOUT).until(() -> served(task).gatewayLink().equals("docker_gwbridge"));
@@ -93,7 +96,7 @@ class ClusterNetworksTest extends NetworkedEngine {
     node.assign(server);
     node.await(server, TaskState.RUNNING);
     assertThat(engine.docker("network", "rm", "back").text()).contains("has active endpoints");
-    Task.Builder client = shell("ask 10.9.0.7 80", QUICK_END).addNetworks(overlay("back", "10.9.0.8/24"));
+    Task.Builder client = shell(ASK_SERVER, QUICK_END).addNetworks(overlay("back", "10.9.0.8/24"));
     node.assign(client);
     node.await(client, TaskState.COMPLETE);
     node.remove(client, server);
@@ -107,12 +110,12 @@ class ClusterNetworksTest extends NetworkedEngine {
     await().atMost(TIMEOUT).until(() -> engineNetworks().contains("front"));
     managers.detach(forNobody);
     engine.docker("run", "-d", "--name", "mine", "--network", "name=front,driver-opt=swarmd.names=db",
-        EngineImage.NAME, "sleep", "60").orFail();
+        EngineImage.NAME, "sleep", "600").orFail();
     assertThat(engine.docker("inspect", "-f", "{{.NetworkSettings.Networks.front.IPAddress}}", "mine").orFail())
         .isEqualTo("10.9.0.2");
     assertThat(managers.held.values()).singleElement().satisfies(task -> {
       assertThat(task.getNetworks(0).getAliasesList()).containsExactly("db");
-      assertThat(networks.opened).containsKey(task.getId());
+      await().atMost(TIMEOUT).until(() -> networks.opened.containsKey(task.getId()));
     });
 
     node.close();
@@ -125,17 +128,17 @@ class ClusterNetworksTest extends NetworkedEngine {
         .orFail();
     assertThat(engine.docker("run", "--rm", "--network", "back", EngineImage.NAME, "date").text()).contains("Could not "
         + "attach to network back: rpc error: code = PermissionDenied desc = network back not manually attachable");
-    assertThat(networks.hasLinks()).isFalse();
+    await().atMost(TIMEOUT).until(() -> !networks.hasLinks());
   }
 
   @Test
   void containersKeepTheirNetworksThroughRestarts() {
-    Task.Builder inside = shell("sleep 60", QUICK_END).addNetworks(overlay("inside", "10.9.0.7/24"));
+    Task.Builder inside = shell("sleep 600", QUICK_END).addNetworks(overlay("inside", "10.9.0.7/24"));
     inside.getNetworksBuilder(0).getNetworkBuilder().getSpecBuilder().setInternal(true);
-    Task.Builder published = shell("sleep 60", QUICK_END).addNetworks(overlay("ingress", "10.0.0.5/24"))
+    Task.Builder published = shell("sleep 600", QUICK_END).addNetworks(overlay("ingress", "10.0.0.5/24"))
         .addNetworks(inside.getNetworksBuilder(0).clone().clearAddresses().addAddresses("10.9.0.11/24"));
     published.getNetworksBuilder(0).getNetworkBuilder().getSpecBuilder().setIngress(true);
-    Task.Builder ends = shell("sleep 60", QUICK_END).addNetworks(overlay("back", "10.9.0.8/24"));
+    Task.Builder ends = shell("sleep 600", QUICK_END).addNetworks(overlay("back", "10.9.0.8/24"));
     List.of(inside, published, ends).forEach(node::assign);
     TaskStatus before = node.await(inside, TaskState.RUNNING);
     node.await(ends, TaskState.RUNNING);
@@ -154,7 +157,7 @@ class ClusterNetworksTest extends NetworkedEngine {
     engine.start();
     assertThat(node.await(ends, TaskState.FAILED).getErr()).startsWith("task: non-zero exit (");
     await().atMost(TIMEOUT).until(() -> !networks.hasLinks());
-    Task.Builder next = shell("sleep 60", QUICK_END).addNetworks(overlay("back", "10.9.0.9/24"));
+    Task.Builder next = shell("sleep 600", QUICK_END).addNetworks(overlay("back", "10.9.0.9/24"));
     node.assign(next);
     node.await(next, TaskState.RUNNING);
     assertThat(networks.connected.keySet())

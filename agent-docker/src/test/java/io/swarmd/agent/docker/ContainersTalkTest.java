@@ -70,7 +70,7 @@ class ContainersTalkTest extends RealEngine {
     Task.Builder task = shell("for i in 1 2 3; do echo out $i; echo err $i >&2; sleep 0.05; done",
         spec -> {});
     node.assign(task);
-    await().until(() -> node.status(task).getState() != TaskState.UNRECOGNIZED);
+    await().until(() -> node.controller(task) != null);
     List<LogLine> followed = node.logs(task, new LogOptions(ALL_LINES.streams(), true, OptionalLong.empty(),
         Optional.empty())).join();
     assertThat(texts(followed, LogStream.LOG_STREAM_STDOUT)).containsExactly("out 1\n", "out 2\n", "out 3\n");
@@ -79,8 +79,10 @@ class ContainersTalkTest extends RealEngine {
         .isSortedAccordingTo(Comparator.comparing(LogLine::at));
 
     Set<LogStream> errors = Set.of(LogStream.LOG_STREAM_STDERR);
+    // The Engine reads the two streams separately, so either may be ahead.
+    List<String> stored = node.logs(task, ALL_LINES).join().stream().map(line -> line.data().toStringUtf8()).toList();
     assertThat(node.logs(task, new LogOptions(ALL_LINES.streams(), false, OptionalLong.of(2), Optional.empty())).join())
-        .extracting(line -> line.data().toStringUtf8()).containsExactlyInAnyOrder("out 3\n", "err 3\n");
+        .extracting(line -> line.data().toStringUtf8()).containsExactlyInAnyOrderElementsOf(stored.subList(4, 6));
     LogLine second = followed.stream().filter(line -> line.data().toStringUtf8().equals("err 2\n")).findFirst()
         .orElseThrow();
     assertThat(node.logs(task, new LogOptions(errors, false, OptionalLong.empty(), Optional.of(second.at()))).join())

@@ -162,9 +162,9 @@ class DockerExecutorTest extends RealEngine {
     part.getVolumeOptionsBuilder().setSubpath("one");
     Mount.Builder frozen = mount(Mount.Type.BIND, folder.path().toString(), "/a").setReadonly(true);
     frozen.getBindOptionsBuilder().setReadonlyforcerecursive(true);
-    Task.Builder volume = shell("sleep 60", spec -> spec.addMounts(part));
-    Task.Builder bind = shell("sleep 60", spec -> spec.addMounts(frozen));
-    Task.Builder check = shell("sleep 60", spec -> spec.getHealthcheckBuilder().addTest("CMD").addTest("true")
+    Task.Builder volume = shell("sleep 600", spec -> spec.addMounts(part));
+    Task.Builder bind = shell("sleep 600", spec -> spec.addMounts(frozen));
+    Task.Builder check = shell("sleep 600", spec -> spec.getHealthcheckBuilder().addTest("CMD").addTest("true")
         .setInterval(seconds(600)).setStartInterval(seconds(1)));
     List.of(volume, bind, check).forEach(node::assign);
     assertThat(node.await(volume, TaskState.REJECTED).getErr())
@@ -178,7 +178,7 @@ class DockerExecutorTest extends RealEngine {
 
   @Test
   void aSecretThatDidNotComeFailsTheStart() {
-    Task.Builder task = shell("sleep 60", spec -> spec.addSecretsBuilder().setSecretId("s9")
+    Task.Builder task = shell("sleep 600", spec -> spec.addSecretsBuilder().setSecretId("s9")
         .getFileBuilder().setName("key"));
     node.assign(task);
     TaskStatus failed = node.await(task, TaskState.FAILED);
@@ -187,7 +187,7 @@ class DockerExecutorTest extends RealEngine {
   }
 
   private static Task.Builder checked(String probe) {
-    return shell("sleep 60", spec -> spec.setStopGracePeriod(seconds(0)).getHealthcheckBuilder()
+    return shell("sleep 600", spec -> spec.setStopGracePeriod(seconds(0)).getHealthcheckBuilder()
         .addTest("CMD-SHELL").addTest(probe).setRetries(2).setInterval(Duration.newBuilder().setNanos(300_000_000)));
   }
 
@@ -195,15 +195,17 @@ class DockerExecutorTest extends RealEngine {
   @Tag("dispatch-80")
   void anUnhealthyTaskIsStoppedAndSaysWhatItsProbeSaid() {
     Task.Builder never = checked("echo no luck; false");
-    Task.Builder later = checked("rm /tmp/well 2>/tmp/why || { echo went bad; false; }");
+    Task.Builder later = checked("test ! -e /tmp/ill || { echo went bad; false; }");
     node.assign(never);
     assertThat(node.await(never, TaskState.FAILED).getErr())
         .isEqualTo("task: non-zero exit (137): dockerexec: unhealthy container: no luck");
     assertThat(node.status(never).getMessage()).isEqualTo("starting");
     assertThat(inspect(never, "{{.State.Running}}")).isEqualTo("false");
 
-    later.getSpecBuilder().getContainerBuilder().setArgs(1, "touch /tmp/well; sleep 60");
     node.assign(later);
+    node.await(later, TaskState.RUNNING);
+    // Its exit code says nothing, because the container may be killed before the command has ended.
+    engine.docker("exec", name(later), "touch", "/tmp/ill");
     assertThat(node.await(later, TaskState.FAILED).getErr())
         .isEqualTo("task: non-zero exit (137): dockerexec: unhealthy container: went bad");
     assertThat(node.status(later).getMessage()).isEqualTo("started");
@@ -248,8 +250,8 @@ class DockerExecutorTest extends RealEngine {
 
   @Test
   void containersOutliveTheAgentAndWaitOutTheEngine() {
-    Task.Builder stays = shell("sleep 60", spec -> spec.setStopGracePeriod(seconds(0)));
-    Task.Builder forgotten = shell("sleep 60", spec -> {});
+    Task.Builder stays = shell("sleep 600", spec -> spec.setStopGracePeriod(seconds(0)));
+    Task.Builder forgotten = shell("sleep 600", spec -> {});
     node.assign(stays);
     node.assign(forgotten);
     TaskStatus before = node.await(stays, TaskState.RUNNING);
@@ -262,7 +264,7 @@ class DockerExecutorTest extends RealEngine {
     assertThat(node.await(stays, TaskState.RUNNING).getContainer()).isEqualTo(before.getContainer());
 
     engine.kill();
-    Task.Builder meanwhile = shell("sleep 60", spec -> spec.setStopGracePeriod(seconds(0)));
+    Task.Builder meanwhile = shell("sleep 600", spec -> spec.setStopGracePeriod(seconds(0)));
     node.assign(meanwhile);
     await().atMost(TIMEOUT).untilAsserted(() -> assertThat(node.status(meanwhile).getErr())
         .startsWith("the Engine at " + engine.address() + " does not answer: "));

@@ -28,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -39,16 +40,16 @@ final class ImageNodes implements ClusterImages, AutoCloseable {
     OutputStream on(OutputStream sent, ReadImageRequest request);
   }
 
-  final Map<String, DockerExecutor> executors = new LinkedHashMap<>();
+  final Map<String, DockerExecutor> executors = new ConcurrentHashMap<>();
   final Map<String, DockerNode> nodes = new LinkedHashMap<>();
   /** The image of each task. */
-  final Map<String, String> images = new LinkedHashMap<>();
-  final Map<String, Fault> faults = new LinkedHashMap<>();
+  final Map<String, String> images = new ConcurrentHashMap<>();
+  final Map<String, Fault> faults = new ConcurrentHashMap<>();
   final List<FindImageRequest> asked = new CopyOnWriteArrayList<>();
   final List<ReadImageRequest> reads = new CopyOnWriteArrayList<>();
   final AtomicLong sent = new AtomicLong();
   /** Those that are asked for images, in this order. */
-  List<String> sources = List.of();
+  volatile List<String> sources = List.of();
   volatile Optional<FindImageResponse> answer = Optional.empty();
 
   DockerNode add(String name, Engine engine, Path files) {

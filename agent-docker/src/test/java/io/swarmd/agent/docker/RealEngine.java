@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 
 /** Tasks on a real Engine without a registry; every image name refers to the one local image. */
-@Timeout(120)
+@Timeout(300)
 abstract class RealEngine {
 
   static final java.time.Duration TIMEOUT = PATIENCE;

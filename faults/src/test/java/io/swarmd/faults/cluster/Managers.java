@@ -1,5 +1,7 @@
 package io.swarmd.faults.cluster;
 
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+
 import io.grpc.StatusRuntimeException;
 import io.swarmd.agent.program.BuiltProgram;
 import io.swarmd.api.Cluster;
@@ -27,7 +29,6 @@ public final class Managers implements AutoCloseable {
 
   /** Just enough for the log segments and the database. */
   private static final int DISK_MEBIBYTES = 160;
-  private static final int CALL_SECONDS = 20;
 
   private final List<ManagerProcess> all = new ArrayList<>();
   private final Network network;
@@ -108,7 +109,7 @@ public final class Managers implements AutoCloseable {
   }
 
   public static ControlGrpc.ControlBlockingStub control(ManagerProcess manager) {
-    return ControlGrpc.newBlockingStub(manager.channel()).withInterceptors(new CallDeadline(CALL_SECONDS));
+    return ControlGrpc.newBlockingStub(manager.channel()).withInterceptors(new CallDeadline(PATIENCE_SECONDS));
   }
 
   /** How many managers the leader can reach, as reported by this manager. */

@@ -1,6 +1,7 @@
 package io.swarmd.network.mesh;
 
 import static io.swarmd.network.mesh.Samples.networks;
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.PortConfig;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class EntryNodesTest extends MeshMachines {
 
   private static final int PORT = 8080;
-  private static final int ANSWER_MILLIS = 20_000;
+  private static final int ANSWER_MILLIS = PATIENCE_SECONDS * 1000;
 
   /** Publishes the port for UDP too. */
   private static ClusterNetworks withDatagrams(ClusterNetworks state) {

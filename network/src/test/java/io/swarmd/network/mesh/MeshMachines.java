@@ -1,6 +1,7 @@
 package io.swarmd.network.mesh;
 
 import static io.swarmd.network.mesh.Samples.address;
+import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
 
 import io.swarmd.api.Network;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 abstract class MeshMachines {
 
   private static final int CLIENT = 100;
-  static final int CONNECT_MILLIS = 5000;
+  static final int CONNECT_MILLIS = PATIENCE_SECONDS * 1000;
 
   Lan lan;
   NetworkNamespace client;

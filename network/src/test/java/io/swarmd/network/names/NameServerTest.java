@@ -143,7 +143,7 @@ class NameServerTest {
             Replies.of("192.0.2.8"), Replies.of("192.0.2.8"))) {
       server.attach(own, choosy.build());
       assertThat(client(own).dig("example.com")).containsExactly("192.0.2.8");
-      assertThat(there.questions()).hasSize(1);
+      assertThat(there.distinctQuestions()).isEqualTo(1);
       server.detach("choosy");
     }
   }
@@ -153,9 +153,12 @@ class NameServerTest {
     try (NetworkNamespace early = namespaces.create("early")) {
       server.attach(early, TASK.toBuilder().setId("early").build());
       Client client = client(early);
-      CompletableFuture<Client.Outcome> answer = meanwhile(() -> client.getent("hosts", "web"));
       assertThat(client.dig("tasks.web")).containsExactly("10.0.1.9");
       assertThat(client.digAll("web")).contains("SERVFAIL");
+      // The C library gives up after five seconds, so nothing slow may follow its question.
+      early.filter("table ip seen { chain out { type filter hook output priority -300; udp dport 53 counter; }; }");
+      CompletableFuture<Client.Outcome> answer = meanwhile(() -> client.getent("hosts", "web"));
+      await().until(() -> !early.listTable("ip", "seen").contains("\"packets\": 0"));
       assertThat(answer).isNotDone();
       server.ready("early");
       assertThat(answer.get().output()).contains("10.0.1.2");
@@ -171,8 +174,10 @@ class NameServerTest {
     Client client = client(namespace);
     server.close();
 
-    CompletableFuture<Client.Outcome> byUdp = meanwhile(() -> client.getent("hosts", "web"));
+    // The C library gives up after five seconds, so it asks last.
     CompletableFuture<List<String>> byTcp = meanwhile(() -> client.dig("+tcp", "web"));
+    await().until(() -> namespace.listTable("ip", "seen").matches("(?s).*\"packets\": [1-9].*"));
+    CompletableFuture<Client.Outcome> byUdp = meanwhile(() -> client.getent("hosts", "web"));
     await().until(() -> !namespace.listTable("ip", "seen").contains("\"packets\": 0"));
     assertThat(byUdp).isNotDone();
     assertThat(byTcp).isNotDone();

@@ -4,11 +4,14 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.xbill.DNS.Message;
@@ -22,6 +25,7 @@ public final class OtherServer implements AutoCloseable {
   private final Function<Message, byte[]> byUdp;
   private final Function<Message, byte[]> byTcp;
   private final List<Message> questions = new CopyOnWriteArrayList<>();
+  private final Set<String> distinct = ConcurrentHashMap.newKeySet();
 
   /** Takes ownership of open sockets. */
   public OtherServer(DatagramChannel packets, ServerSocketChannel connections,
@@ -64,8 +68,14 @@ public final class OtherServer implements AutoCloseable {
     return questions;
   }
 
-  private byte[] answer(byte[] bytes, Function<Message, byte[]> answers) throws IOException {
+  /** Returns the number of queries without repetitions. A client repeats a query whose answer takes a second. */
+  public int distinctQuestions() {
+    return distinct.size();
+  }
+
+  private byte[] answer(SocketAddress client, byte[] bytes, Function<Message, byte[]> answers) throws IOException {
     Message question = new Message(bytes);
+    distinct.add(client + " " + question.getHeader().getID());
     questions.add(question);
     return answers.apply(question);
   }
@@ -77,7 +87,7 @@ public final class OtherServer implements AutoCloseable {
         var client = packets.receive(packet.clear());
         byte[] bytes = new byte[packet.flip().remaining()];
         packet.get(bytes);
-        byte[] answer = answer(bytes, byUdp);
+        byte[] answer = answer(client, bytes, byUdp);
         if (answer.length > 0) {
           packets.send(ByteBuffer.wrap(answer), client);
         }
@@ -92,7 +102,7 @@ public final class OtherServer implements AutoCloseable {
       while (true) {
         try (SocketChannel client = connections.accept()) {
           DataInputStream in = new DataInputStream(client.socket().getInputStream());
-          byte[] answer = answer(in.readNBytes(in.readUnsignedShort()), byTcp);
+          byte[] answer = answer(client.getRemoteAddress(), in.readNBytes(in.readUnsignedShort()), byTcp);
           if (answer.length > 0) {
             client.write(ByteBuffer.allocate(answer.length + 2).putShort((short) answer.length).put(answer).flip());
           }

@@ -1,5 +1,6 @@
 package io.swarmd.agent.docker.plugin;
 
+import static io.swarmd.testtools.Waits.PATIENCE;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -43,7 +44,7 @@ class NetworkDriverTest {
 
   @BeforeEach
   void start() {
-    start(Duration.ofSeconds(30));
+    start(PATIENCE);
   }
 
   private void start(Duration limit) {

@@ -1,5 +1,6 @@
 package io.swarmd.network.kernel.linux;
 
+import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests tunnels of wireguard-go between two nodes, which are namespaces on a common network. */
 @Needs({"root", "wireguard-go", "wg"})
-@Timeout(120)
+@Timeout(TEST_SECONDS)
 class WireGuardGoTest {
 
   private static final int PORT = 51820;

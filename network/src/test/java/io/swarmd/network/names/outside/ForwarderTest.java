@@ -79,13 +79,13 @@ class ForwarderTest {
       Forwarder forwarder = to(silent, knowing);
 
       assertThat(addresses(forwarder.ask(question("one.example")))).isEqualTo(1);
-      int asked = silent.questions().size();
-      assertThat(asked).isGreaterThan(1); // a packet may be lost
+      await().until(() -> silent.questions().size() > 1); // a packet may be lost
+      int asked = silent.distinctQuestions();
       assertThat(addresses(forwarder.ask(question("two.example")))).isEqualTo(1);
-      assertThat(silent.questions()).hasSize(asked);
+      assertThat(silent.distinctQuestions()).isEqualTo(asked);
       environment.runFor(Duration.ofSeconds(31));
       assertThat(addresses(forwarder.ask(question("three.example")))).isEqualTo(1);
-      assertThat(silent.questions()).hasSizeGreaterThan(asked);
+      assertThat(silent.distinctQuestions()).isGreaterThan(asked);
     }
   }
 
@@ -150,10 +150,10 @@ class ForwarderTest {
       }
       environment.runFor(Duration.ofMillis(remembered * 1000L - 1));
       forwarder.ask(question("web.example.com"));
-      assertThat(server.questions()).hasSize(1);
+      assertThat(server.distinctQuestions()).isEqualTo(1);
       environment.runFor(Duration.ofMillis(1));
       forwarder.ask(question("web.example.com"));
-      assertThat(server.questions()).hasSize(2);
+      assertThat(server.distinctQuestions()).isEqualTo(2);
     }
   }
 
@@ -167,7 +167,7 @@ class ForwarderTest {
         Forwarder forwarder = to(each);
         forwarder.ask(question("web.example.com"));
         forwarder.ask(question("web.example.com"));
-        assertThat(each.questions()).hasSize(2);
+        assertThat(each.distinctQuestions()).isEqualTo(2);
       }
     }
   }
@@ -185,9 +185,9 @@ class ForwarderTest {
     try (OtherServer silent = OtherServer.start(question -> NOTHING)) {
       Forwarder forwarder = Forwarder.toDispensable(environment, Origin.NODE, silent.address());
       assertThat(forwarder.ask(question("one"))).isEmpty();
-      int asked = silent.questions().size();
+      int asked = silent.distinctQuestions();
       assertThat(forwarder.ask(question("two"))).isEmpty();
-      assertThat(silent.questions()).hasSize(asked);
+      assertThat(silent.distinctQuestions()).isEqualTo(asked);
     }
   }
 
@@ -202,9 +202,9 @@ class ForwarderTest {
       assertThat(addresses(both.ask(question("box")))).isEqualTo(2);
       assertThat(world.questions()).isEmpty();
       assertThat(addresses(both.ask(question("box.local")))).isEqualTo(2);
-      int asked = engine.questions().size();
+      int asked = engine.distinctQuestions();
       assertThat(addresses(both.ask(question("www.example.com")))).isEqualTo(1);
-      assertThat(engine.questions()).hasSize(asked);
+      assertThat(engine.distinctQuestions()).isEqualTo(asked);
       engine.close();
       assertThat(new Message(both.ask(question("gone")).orElseThrow()).getRcode()).isEqualTo(Rcode.NXDOMAIN);
     }
