@@ -67,6 +67,8 @@ public final class Agent implements AutoCloseable {
   private final UsageReporter usage;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private Phase phase = Phase.NEW;
+  /** Null until the agent begins to close. */
+  private CompletableFuture<Void> closed;
 
   /** Creates an agent without cluster volumes. */
   public Agent(
@@ -202,9 +204,8 @@ public final class Agent implements AutoCloseable {
     return CompletableFuture.supplyAsync(tasks, workerLoop)
         .thenCompose(ended -> ended)
         .thenComposeAsync(nothing -> lastReports(reportLimit), sessionLoop)
-        .thenRunAsync(session::close, sessionLoop)
-        .thenRunAsync(worker::close, workerLoop)
-        .whenComplete((nothing, failure) -> closeLoops());
+        .exceptionallyCompose(failure -> detach().thenCompose(_ -> CompletableFuture.failedFuture(failure)))
+        .thenCompose(_ -> detach());
   }
 
   private CompletableFuture<Void> lastReports(Duration limit) {
@@ -215,13 +216,16 @@ public final class Agent implements AutoCloseable {
 
   /**
    * Ends the agent but leaves its tasks running. The next agent with the same database and executor adopts them. Completes when
-   * the database is closed.
+   * the database is closed. It may also follow a {@link #stop} or {@link #leave} that takes too long.
    */
   public synchronized CompletableFuture<Void> detach() {
     phase = Phase.ENDED;
-    return CompletableFuture.runAsync(session::close, sessionLoop)
-        .thenRunAsync(worker::close, workerLoop)
-        .whenComplete((nothing, failure) -> closeLoops());
+    if (closed == null) {
+      closed = CompletableFuture.runAsync(session::close, sessionLoop)
+          .thenRunAsync(worker::close, workerLoop)
+          .whenComplete((nothing, failure) -> closeLoops());
+    }
+    return closed.copy();
   }
 
   /** Calls {@link #detach} without waiting for it. */

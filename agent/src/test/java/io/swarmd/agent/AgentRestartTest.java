@@ -98,6 +98,29 @@ class AgentRestartTest {
     assertThat(directory.resolve("processes/a/stdout.log")).content().isEqualTo("begun\n");
   }
 
+  /** A node that leaves waits a minute for its tasks. Then it goes on, and may join another swarm. */
+  @Test
+  void theDatabaseIsFreeAfterALeaveThatTookTooLong() throws Exception {
+    Path ready = directory.resolve("ready");
+    Task.Builder task = TestTasks.command("a", "sh", "-c",
+        "trap '' TERM; touch " + ready + "; while [ -e " + ready + " ]; do sleep 0.05; done").toBuilder();
+    task.getSpecBuilder().getContainerBuilder().getStopGracePeriodBuilder().setSeconds(300);
+    Life first = new Life(FakeDispatcher.Mood.ANSWERS, task.build());
+    int pid = first.await(TaskState.RUNNING).getContainer().getPid();
+    await().until(() -> Files.exists(ready));
+    try {
+      CompletableFuture<Void> leaving = first.agent.leave();
+      first.agent.detach().join();
+      assertThat(leaving).isNotDone();
+      RocksTaskDatabase.open(directory.resolve("tasks")).close();
+      assertThat(first.agent.detach()).as("a second time").isCompleted();
+    } finally {
+      Files.delete(ready);
+      await().until(() -> !lives(pid)
+          && (Files.exists(directory.resolve("processes/a/exit")) || Files.notExists(directory.resolve("processes/a"))));
+    }
+  }
+
   @Test
   void tasksAreTakenUpWhileTheNodesOwnManagerStarts() throws Exception {
     Task task = TestTasks.command("a", "sleep", "300");

@@ -319,6 +319,8 @@ public final class Node implements AutoCloseable {
   }
 
   private void erase() {
+    // Tasks that did not end in time keep the agent open. Its database would stay locked for the next swarm of this process.
+    agent.detach().exceptionally(_ -> null).completeOnTimeout(null, STOP_TASKS_SECONDS, TimeUnit.SECONDS).join();
     networks.erase();
     cleanup.all();
     directory.erase();
