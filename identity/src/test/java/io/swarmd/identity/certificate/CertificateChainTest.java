@@ -108,7 +108,7 @@ class CertificateChainTest {
         .hasMessage("unsupported signature algorithm: SHA1withRSA");
     byte[] shortRsa = selfSigned("RSA", 1024, "SHA256withRSA");
     assertThatThrownBy(() -> RootCertificates.parse(shortRsa, NOW)).hasMessage("unsupported RSA key parameters");
-    byte[] dsa = selfSigned("DSA", 2048, "SHA256withDSA");
+    byte[] dsa = selfSigned("DSA", 1024, "SHA256withDSA");
     assertThatThrownBy(() -> RootCertificates.parse(dsa, NOW))
         .hasMessage("unsupported signature algorithm: SHA256withDSA");
     assertThatCode(() -> RootCertificates.parse(selfSigned("RSA", 2048, "SHA256withRSA"), NOW))
