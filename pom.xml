@@ -56,8 +56,9 @@
     <maven.compiler.release>25</maven.compiler.release>
     <swarmd.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</swarmd.jvm.flags>
     <!-- Compilers and tests end long before the optimizing compiler pays: a third of the build's processor time was its own.
+         To verify classes takes a seventh of a short run; the programs that longer tests start still do it.
          -Dtests.jvm.flags= gives long runs all of the JVM. -->
-    <tests.jvm.flags>-XX:TieredStopAtLevel=1</tests.jvm.flags>
+    <tests.jvm.flags>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</tests.jvm.flags>
     <protobuf.version>4.36.2</protobuf.version>
     <grpc.version>1.85.1</grpc.version>
     <protoc-gen-grpc.version>1.83.0</protoc-gen-grpc.version>

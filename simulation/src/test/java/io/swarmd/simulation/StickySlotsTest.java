@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Slots that keep their data. All the time the cluster's checks hold that no slot has two writers or loses a write. */
+@Tag("longer")
 class StickySlotsTest {
 
   private static final Duration WHILE = Duration.ofMinutes(2);
