@@ -171,9 +171,10 @@ class PeerLimitsTest {
   void connectionsOverTheBoundOfANodeAreClosedAndNoOtherNodes() {
     List<ManagedChannel> held = connections("greedy", RemoteApi.MAX_CONNECTIONS_OF_NODE);
     try {
+      // The client reports UNKNOWN if the connection closes while it writes.
       assertThatThrownBy(() -> held.addAll(connections("greedy", 1)))
           .isInstanceOfSatisfying(StatusRuntimeException.class, refused ->
-              assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE));
+              assertThat(refused.getStatus().getCode()).isIn(Status.Code.UNAVAILABLE, Status.Code.UNKNOWN));
       assertThat(check(channel, HealthCheckRequest.getDefaultInstance())).isNotNull();
       held.forEach(connection -> assertThat(check(connection, HealthCheckRequest.getDefaultInstance())).isNotNull());
 

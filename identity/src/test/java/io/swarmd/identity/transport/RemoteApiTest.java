@@ -123,8 +123,9 @@ class RemoteApiTest {
   void aCertificateOfAnotherAuthorityFailsTheHandshake() {
     NodeCredentials foreign = Cluster.named("ours").manager("x");
     NodeCredentials trustingOurs = mixed(foreign);
+    // With TLS 1.3 the client is done first. It reports UNKNOWN if the server closes while it writes.
     assertThat(callAs(trustingOurs, CAGrpc.getGetRootCACertificateMethod()).getCode())
-        .isEqualTo(Status.Code.UNAVAILABLE);
+        .isIn(Status.Code.UNAVAILABLE, Status.Code.UNKNOWN);
     assertThat(api.callers).isEmpty();
   }
 
