@@ -47,6 +47,11 @@
       <type>test-jar</type>
     </dependency>
     <dependency>
+      <groupId>io.swarmd</groupId>
+      <artifactId>test-tools</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-inprocess</artifactId>
     </dependency>
