@@ -4,7 +4,6 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 
@@ -34,7 +33,7 @@ final class JavacServer {
       try (PrintWriter output = new PrintWriter(Files.newBufferedWriter(place.resolve(caller + ".output")))) {
         status = ToolProvider.findFirst("javac").orElseThrow().run(output, output, argumentFile);
       } finally {
-        Files.writeString(place.resolve(caller + ".status"), status + "\n", StandardOpenOption.WRITE);
+        Files.move(Files.writeString(place.resolve(caller + ".new"), status + "\n"), place.resolve(caller + ".status"));
       }
     } catch (IOException failure) {
       // The scripts notice the end, and compile by themselves.
