@@ -23,6 +23,7 @@ import io.swarmd.api.v1.BackupPart;
 import io.swarmd.api.v1.DescribeReplicaRequest;
 import io.swarmd.api.v1.ReplicaGrpc;
 import io.swarmd.api.v1.TakeBackupRequest;
+import io.swarmd.identity.boringssl.BoringSsl;
 import io.swarmd.identity.transport.ControlSocket;
 import io.swarmd.swarmd.flags.DataPath;
 import io.swarmd.swarmd.flags.Options;
@@ -53,6 +54,11 @@ final class LocalSwarm implements AutoCloseable {
 
   private static final int CALL_SECONDS = 20;
   private static final Duration POLL = Duration.ofMillis(20);
+
+  static {
+    // As the daemon does. The JDK's TLS takes ten times as long.
+    BoringSsl.use();
+  }
 
   private record Running(Node node, ManagedChannel control, int port) {}
 
