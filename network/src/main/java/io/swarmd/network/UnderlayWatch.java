@@ -96,7 +96,7 @@ final class UnderlayWatch {
         "no interface of this node has the address " + wanted + ", to which others would send the traffic of its tasks"));
   }
 
-  /** An address that was in use stays, also when it is lost. Without a default route, only other nodes tell which one serves. */
+  /** An address that was in use stays, also when it is lost. Without a default route, only other nodes show which one works. */
   private Optional<IpAddress> insteadOfLoopback(MachineAddresses machine) {
     Optional<IpAddress> used = last.map(Underlay::address).filter(before -> !before.isLoopback());
     return used.filter(machine::has)

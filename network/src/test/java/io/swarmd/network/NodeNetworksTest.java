@@ -110,8 +110,8 @@ class NodeNetworksTest {
     NodeNetworks alone = new NodeNetworks(new RealEnvironment(), "nodeid123", () -> IpAddress.LOOPBACK, kernel,
         recorder.helpers());
     started.add(alone);
-    CompletableFuture<Void> told = new CompletableFuture<>();
-    alone.whenDescriptionChanges(() -> told.complete(null));
+    CompletableFuture<Void> notified = new CompletableFuture<>();
+    alone.whenDescriptionChanges(() -> notified.complete(null));
     alone.configure(Node.newBuilder().setVXLANUDPPort(4789).build());
 
     ProcessNetwork network = alone.open(task(5, Cluster.network(7)));
@@ -126,7 +126,7 @@ class NodeNetworksTest {
       assertThat(kernel.create(OVERLAY).vxlan("vx0").map(Vxlan::local)).contains(ADDRESS);
       assertThat(of(kernel.create(OVERLAY), Forwarding.class)).hasSize(1);
     });
-    assertThat(told).isCompleted();
+    assertThat(notified).isCompleted();
     assertThat(alone.describe(NodeDescription.getDefaultInstance()).getEngine().getLabelsMap())
         .containsEntry("swarmd.network.address", "192.0.2.1");
   }

@@ -154,7 +154,7 @@ interface PacketFilter {
       private LowDescriptors() {}
 
       /**
-       * Runs work that opens a socket, and tells whether the socket has a low number. The kernel hands out the lowest number
+       * Runs work that opens a socket, and returns whether the socket has a low number. The kernel hands out the lowest number
        * that is free, so it has one if most of the kept numbers are still free afterwards. The caller makes sure that only one
        * thread is here at a time.
        */
