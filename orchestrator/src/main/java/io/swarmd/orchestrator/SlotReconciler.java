@@ -23,6 +23,7 @@ import io.swarmd.orchestrator.update.UpdateSupervisor;
 import io.swarmd.orchestrator.work.Landing;
 import io.swarmd.orchestrator.work.Reason;
 import io.swarmd.orchestrator.work.TaskMaker;
+import io.swarmd.orchestrator.work.Worklist;
 import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -79,8 +80,14 @@ final class SlotReconciler {
       return;
     }
     Service service = PresentService.of(found.get());
-    if (reason == Reason.MOVE || reason == Reason.CHECK && rebalancer.owns(service, tasks, view)) {
+    if (reason == Reason.MOVE && slot.equals(Worklist.whole(service.getId()))
+        || (reason == Reason.MOVE || reason == Reason.CHECK) && rebalancer.owns(service, tasks, view)) {
       rebalancer.look(service, slot, view, now);
+      return;
+    }
+    if (reason == Reason.MOVE) {
+      // Checks during a move went to the rebalancer. However the move has ended, the slot needs one now.
+      reconcile(slot, Reason.CHECK, view, now);
       return;
     }
     if (reason == Reason.CHECK) {

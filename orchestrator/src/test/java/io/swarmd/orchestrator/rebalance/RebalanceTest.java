@@ -257,9 +257,7 @@ class RebalanceTest {
 
   @Test
   void aNewcomerThatFailsLeavesTheOldTaskAlone() {
-    given(labelled(2, config(UpdateOrder.STOP_FIRST, 1)), "n1");
-    rig.create(node("n2")).pass(Rebalancer.CALM);
-    Task newcomer = rig.wanted("s").stream().filter(task -> task.getNodeId().equals("n2")).findFirst().orElseThrow();
+    Task newcomer = beginMove();
     report(newcomer, TaskState.ASSIGNED);
     report(newcomer, TaskState.REJECTED);
     comeToRest();
@@ -270,9 +268,7 @@ class RebalanceTest {
 
   @Test
   void whenTheOldTaskFailsTheNewOneStartsAtOnce() {
-    given(labelled(2, config(UpdateOrder.STOP_FIRST, 1)), "n1");
-    rig.create(node("n2")).pass(Rebalancer.CALM);
-    Task newcomer = rig.wanted("s").stream().filter(task -> task.getNodeId().equals("n2")).findFirst().orElseThrow();
+    Task newcomer = beginMove();
     report(newcomer, TaskState.ASSIGNED);
     rig.report("t" + newcomer.getSlot(), TaskState.FAILED).settle();
     assertThat(rig.wanted("s")).hasSize(2);
@@ -284,9 +280,7 @@ class RebalanceTest {
   /** The move ends before the scheduler has looked at the new task, so its node has refused nothing. */
   @Test
   void aNodeIsNotLeftOutBecauseTheOldTaskWasLost() {
-    given(labelled(2, config(UpdateOrder.STOP_FIRST, 1)), "n1");
-    rig.create(node("n2")).pass(Rebalancer.CALM);
-    Task newcomer = rig.wanted("s").stream().filter(task -> task.getNodeId().equals("n2")).findFirst().orElseThrow();
+    Task newcomer = beginMove();
     rig.report("t" + newcomer.getSlot(), TaskState.FAILED).settle();
     assertThat(rig.task(newcomer.getId()).getDesiredState()).isEqualTo(TaskState.REMOVE);
     Task restarted = rig.wanted("s").stream().filter(task -> task.getNodeId().isEmpty()).findFirst().orElseThrow();
@@ -294,6 +288,37 @@ class RebalanceTest {
         now -> TestObjects.observed(now, TaskState.ASSIGNED).toBuilder().setNodeId("n1").build());
     comeToRest();
     assertThat(spread()).containsExactlyInAnyOrderEntriesOf(Map.of("n1", 1L, "n2", 1L));
+  }
+
+  /** Begins the move of one slot to a new node, and returns the new task. */
+  private Task beginMove() {
+    given(labelled(2, config(UpdateOrder.STOP_FIRST, 1)), "n1");
+    rig.create(node("n2")).pass(Rebalancer.CALM);
+    return rig.wanted("s").stream().filter(task -> task.getNodeId().equals("n2")).findFirst().orElseThrow();
+  }
+
+  @Test
+  void aFailedTaskIsRestartedAlthoughTheOutcomeOfGivingUpItsMoveIsLost() {
+    rig.report("t" + beginMove().getSlot(), TaskState.FAILED);
+    rig.loseOutcome(rig.inFlight().getFirst(), true);
+    comeToRest();
+    assertThat(up()).hasSize(2);
+  }
+
+  @Test
+  void aFailedTaskIsRestartedAlthoughSomebodyDeletesItsNewcomer() {
+    Task newcomer = beginMove();
+    rig.report("t" + newcomer.getSlot(), TaskState.FAILED).write(tx -> tx.delete(Table.TASK, newcomer.getId()));
+    comeToRest();
+    assertThat(up()).hasSize(2);
+  }
+
+  @Test
+  void aNewcomerStartsAlthoughTheOutcomeOfStoppingTheOldTaskIsLost() {
+    rig.report(beginMove().getId(), TaskState.READY);
+    rig.loseOutcome(rig.inFlight().getFirst(), true);
+    comeToRest();
+    assertThat(up()).hasSize(2);
   }
 
   /** In this history the node of an old task goes down while the new task waits for the scheduler. */
