@@ -300,8 +300,7 @@ public final class Dispatcher implements AutoCloseable {
      */
     private static boolean endedBefore(NodeRecord session, Task stored, TaskStatus reported) {
       // Only a task that was started can fail, although the report of its start may never have been sent.
-      boolean started = stored.getStatus().getStateValue() >= TaskState.STARTING_VALUE
-          || stored.getStatus().getStateValue() > TaskState.ASSIGNED_VALUE && reported.getState() == TaskState.FAILED;
+      boolean started = stored.getStatus().getStateValue() >= TaskState.STARTING_VALUE || reported.getState() == TaskState.FAILED;
       // The version holds whatever the clocks of leaders say. The time holds when managers have changed the task since.
       boolean unheardOf = stored.getMeta().getVersion().getIndex() < session.sinceVersion()
           || TaskTime.of(stored).filter(session.since()::isAfter).isPresent();

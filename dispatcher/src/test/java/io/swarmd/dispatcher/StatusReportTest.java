@@ -117,6 +117,23 @@ class StatusReportTest {
     assertThat(fixture.task("early").getStatus().getNodeWasAway()).isEqualTo(marked);
   }
 
+  /** The node ran the task while there was no leader, and lost power before any report was stored. */
+  @Test
+  void aTaskThatWasNeverHeardOfIsMarkedIfItHadStarted() {
+    fixture.store.commit(Samples.task("early", "n1", TaskState.ASSIGNED));
+    fixture.environment.runFor(Duration.ofSeconds(9));
+    fixture.report("n1", fixture.sessionId("n1"), Map.of("early", Samples.status(TaskState.FAILED)));
+    assertThat(fixture.task("early").getStatus().getNodeWasAway()).isTrue();
+  }
+
+  @Test
+  void aTaskThatIsAssignedInThisSessionAndFailsAtOnceIsNotMarked() {
+    fixture.environment.runFor(Duration.ofSeconds(1));
+    fixture.store.commit(Samples.task("late", "n1", TaskState.ASSIGNED));
+    fixture.report("n1", session, Map.of("late", Samples.status(TaskState.FAILED)));
+    assertThat(fixture.task("late").getStatus().getNodeWasAway()).isFalse();
+  }
+
   @Test
   void aTaskThatEndsWhileItsNodeIsThereIsNotMarked() {
     fixture.environment.runFor(Duration.ofSeconds(1));
