@@ -1,5 +1,6 @@
 package io.swarmd.guides;
 
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,16 +27,34 @@ class QuickstartTest {
   @Test
   void endsWithAWebPageThatAnswersUntilItIsStopped() throws Exception {
     URI page;
+    List<ProcessHandle> onMachines;
     try {
       List<String> lines = quickstart();
       assertThat(lines.getLast()).startsWith(LAST_LINE);
       page = URI.create(lines.getLast().substring(LAST_LINE.length()));
       assertThat(fetch(page)).contains("<title>");
       assertThat(quickstart("status")).contains(LAST_LINE + page).anyMatch(line -> line.contains(" hits_page "));
+      onMachines = processesOnMachines();
     } finally {
       quickstart("stop");
     }
     assertThatThrownBy(() -> fetch(page)).isInstanceOf(ConnectException.class);
+    await("no process is left").untilAsserted(() -> assertThat(onMachines).noneMatch(QuickstartTest::runs));
+    assertThat(quickstart("stop")).containsExactly("No swarm runs.");
+  }
+
+  /** None where the nodes share this machine's network. */
+  private List<ProcessHandle> processesOnMachines() throws IOException, InterruptedException {
+    if (!Files.exists(base.resolve("swarm/place"))) {
+      return List.of();
+    }
+    return quickstart("run", "sh", "-c", "ls /run/netns | xargs -n 1 ip netns pids").stream()
+        .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream()).toList();
+  }
+
+  /** A process that has ended has no command any more, even if nobody has collected its exit code. */
+  private static boolean runs(ProcessHandle process) {
+    return process.isAlive() && process.info().command().isPresent();
   }
 
   private static String fetch(URI page) throws IOException {

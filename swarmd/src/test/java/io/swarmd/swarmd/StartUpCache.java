@@ -11,7 +11,6 @@ import io.swarmd.api.ListClustersRequest;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.RaftMemberStatus;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -21,8 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Creates the start-up cache of {@code bin/swarmd} by training: a manager creates a cluster, handles much work, adds another
  * manager and holds elections with it. Code that is busy then is optimized early from the first start on. Not a test: the build's
- * package phase runs it once the jar exists. With {@code -Dstart-up-cache.untrained=true} the manager does almost no work. That
- * cache is made in a fraction of the time and starts the program as quickly, but a busy manager warms up later.
+ * package phase runs it once the jar exists.
  */
 @Tag("start-up-cache")
 class StartUpCache {
@@ -30,7 +28,6 @@ class StartUpCache {
   private static final BuiltProgram PROGRAM = new BuiltProgram("swarmd");
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int WORKERS = 5;
-  private static final boolean UNTRAINED = Boolean.getBoolean("start-up-cache.untrained");
 
   @TempDir private Path base;
 
@@ -45,32 +42,21 @@ class StartUpCache {
       await().atMost(PATIENCE).until(() -> managers(founder) == 1);
       JoinTokens tokens = founder.control().listClusters(ListClustersRequest.getDefaultInstance()).getClusters(0)
           .getRootCa().getJoinTokens();
-      SampleWork work = new SampleWork(founder);
-      if (UNTRAINED) {
-        work.tasks(2);
-      } else {
-        for (int number = 1; number <= WORKERS; number++) {
-          workers.start("w" + number, "--join-addr", founder.address(), "--join-token", tokens.getWorker());
-        }
-        work.services(2000, 1);
-        work.services(4000, 16);
-        work.tasks(1000);
-        work.tasks(1000);
-        joining.start("--join-addr", founder.address(), "--join-token", tokens.getManager());
-        await().atMost(PATIENCE).until(() -> managers(founder) == 2);
-        work.services(500, 16);
-        elect(founder, joining);
+      for (int number = 1; number <= WORKERS; number++) {
+        workers.start("w" + number, "--join-addr", founder.address(), "--join-token", tokens.getWorker());
       }
+      SampleWork work = new SampleWork(founder);
+      work.services(2000, 1);
+      work.services(4000, 16);
+      work.tasks(1000);
+      work.tasks(1000);
+      joining.start("--join-addr", founder.address(), "--join-token", tokens.getManager());
+      await().atMost(PATIENCE).until(() -> managers(founder) == 2);
+      work.services(500, 16);
+      elect(founder, joining);
       assertThat(founder.end()).as("see rehearsal.log in target/start").isZero();
     }
     PROGRAM.keepInPieces(jar);
-    // Benchmarks warn of such a cache.
-    Path mark = jar.resolveSibling("start").resolve("untrained");
-    if (UNTRAINED) {
-      Files.writeString(mark, "");
-    } else {
-      Files.deleteIfExists(mark);
-    }
   }
 
   /** Without the other manager there is no majority; once it is back, the two hold an election. */
