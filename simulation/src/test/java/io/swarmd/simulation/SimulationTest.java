@@ -46,7 +46,7 @@ class SimulationTest {
   @Tag("longer")
   void seedsThatFoundSomething() {
     run(LongStream.of(1_001_252, 5_000_260, 5_000_882, 5_002_363, 5_002_526, 5_002_789, 5_003_065, 5_003_069,
-        7_003_541, 7_004_705));
+        7_003_541, 7_004_705, 7_111_208));
   }
 
   @Test

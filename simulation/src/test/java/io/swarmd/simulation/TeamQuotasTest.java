@@ -226,6 +226,12 @@ class TeamQuotasTest {
         .isGreaterThanOrEqualTo(Teams.of(service("shop_a"), view()).orElseThrow().getQuota().getNanoCpus());
   }
 
+  /** A lost node returns, and its old task ends just when the successor is placed. */
+  @Test
+  void seedThatFoundSomething() {
+    quotaHoldsUnderFaultsAndIsUsedUpAfterwards(7_200_014);
+  }
+
   private void start() {
     start("simulated");
   }

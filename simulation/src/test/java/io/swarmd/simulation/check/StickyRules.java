@@ -9,6 +9,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.task.TaskTime;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.StoreView;
@@ -121,8 +122,19 @@ public final class StickyRules {
         .map(home -> "left over: " + home).findFirst()
         .or(() -> view.all(Table.TASK).stream()
             .filter(task -> TaskStates.onAgent(task) && Sticky.isOn(view.get(Table.SERVICE, task.getServiceId()))
-                && !SlotHome.nodeWithData(view.get(Table.RESOURCE, slot(task))).equals(Optional.of(task.getNodeId())))
+                && !isAtHome(task, view) && !hasSuccessorAtHome(task, view))
             .map(task -> "not at the home of its slot: " + TaskRules.describe(task)).findFirst());
+  }
+
+  private static boolean isAtHome(Task task, StoreView view) {
+    return SlotHome.nodeWithData(view.get(Table.RESOURCE, slot(task))).equals(Optional.of(task.getNodeId()));
+  }
+
+  /** A service may become sticky while a paused start-first update has two tasks in a slot. The newer one has the home. */
+  private static boolean hasSuccessorAtHome(Task task, StoreView view) {
+    return TaskStates.wanted(task) && view.all(Table.TASK).stream().anyMatch(other -> slot(other).equals(slot(task))
+        && TaskStates.wanted(other) && TaskStates.onAgent(other) && isAtHome(other, view)
+        && TaskTime.FIRST_MADE_FIRST.compare(other, task) > 0);
   }
 
   private static String slot(Task task) {
