@@ -55,7 +55,7 @@ machine_add() {
 machines_stop() {
   [ -s "$machines_directory/place" ] || return 0
   # After a reboot the number may be another program's, and that has no such switch.
-  if on_network ip -o address show switch 2> /dev/null | grep -qF " $machines_net.1/24 "; then
+  if [[ $(on_network ip -o address show switch 2> /dev/null) == *" $machines_net.1/24 "* ]]; then
     # Tunnels outlive a daemon, and would keep its machine.
     on_network sh -c 'for machine in $(ls /run/netns); do kill $(ip netns pids "$machine"); done' 2> /dev/null || true
     kill "$(cat "$machines_directory/place")" 2> /dev/null || true
