@@ -149,7 +149,9 @@ public final class ImageFinder implements AutoCloseable {
     StoreView view = store.view();
     search.known = Progress.of(search.known, view);
     long now = environment.monotonicNanos();
-    switch (SourceRules.next(search.known, search.wanted.isPinned(), asker.nodeId(), asker.failed(), now)) {
+    KnownImage usable = SourceRules.withoutCycles(search.known,
+        searches.values().stream().flatMap(each -> each.known.transfers().values().stream()), asker.nodeId());
+    switch (SourceRules.next(usable, search.wanted.isPinned(), asker.nodeId(), asker.failed(), now)) {
       case Step.Keep keep -> tell(asker, found(source(asker.nodeId(),
           search.known.copies().get(asker.nodeId()).toBuilder().clearManifest().build(), view)));
       case Step.Take take -> offer(search, asker, take.nodeId());

@@ -4,6 +4,7 @@ import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.dispatcher.image.KnownImage.RegistryState;
 import io.swarmd.dispatcher.image.KnownImage.Transfer;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -64,7 +65,7 @@ final class SourceRules {
     if (image.copies().containsKey(nodeId) && !failed.contains(nodeId)) {
       return new Step.Keep();
     }
-    Set<String> useless = fedBy(image, nodeId);
+    Set<String> useless = fedBy(image.transfers().values(), nodeId);
     useless.addAll(failed);
     useless.add(nodeId);
     Optional<String> source = source(image, useless);
@@ -131,13 +132,28 @@ final class SourceRules {
     return image.transfers().values().stream().filter(transfer -> transfer.from().equals(nodeId)).count();
   }
 
+  /**
+   * The image as one node may use it. Each service has its own search, but a node gets an image only once. So a node must not read
+   * from one that waits for it in another search: each would wait for the other.
+   *
+   * @param all the transfers of all searches
+   */
+  static KnownImage withoutCycles(KnownImage image, Stream<Transfer> all, String nodeId) {
+    Set<String> digests = image.transfers().values().stream().map(own -> own.image().getDigest()).collect(Collectors.toSet());
+    KnownImage usable = image;
+    for (String fed : fedBy(all.filter(transfer -> digests.contains(transfer.image().getDigest())).toList(), nodeId)) {
+      usable = usable.withSilent(fed);
+    }
+    return usable;
+  }
+
   /** The nodes whose bytes come from this one, also by way of others: it cannot read from them. */
-  private static Set<String> fedBy(KnownImage image, String nodeId) {
+  private static Set<String> fedBy(Collection<Transfer> transfers, String nodeId) {
     Set<String> fed = new HashSet<>();
     boolean grows = true;
     while (grows) {
       grows = false;
-      for (Transfer transfer : image.transfers().values()) {
+      for (Transfer transfer : transfers) {
         grows |= (transfer.from().equals(nodeId) || fed.contains(transfer.from())) && fed.add(transfer.to());
       }
     }

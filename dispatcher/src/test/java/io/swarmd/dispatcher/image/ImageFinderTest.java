@@ -178,6 +178,20 @@ class ImageFinderTest {
     assertThat(find("t2", "n1").hasSource()).as("all others wait for its bytes").isFalse();
   }
 
+  /** Each service has its own search for a tag, but a node gets the image once for all of them. */
+  @Test
+  void chainsOfTwoServicesFormNoCycle() {
+    nodes.put("n1", "myapp:1", ScriptedNodes.image("built", false, 1));
+    nodes.direct.addAll(List.of("n1", "n2", "n3"));
+    for (String id : List.of("a2", "a3", "b2", "b3")) {
+      Task.Builder task = Samples.task(id, "n" + id.charAt(1), TaskState.PREPARING).toBuilder().setServiceId(id.substring(0, 1));
+      task.getSpecBuilder().getContainerBuilder().setImage("myapp:1");
+      store.commit(task.build());
+    }
+    assertThat(List.of(source("a2"), source("a3"), source("b3"))).containsExactly("n1", "n2", "n1");
+    assertThat(source("b2")).as("n3 waits for the bytes of n2").isEqualTo("n1");
+  }
+
   @Test
   @Tag("images-between-nodes-9")
   void aSourceThatFailedIsNotNamedAgain() {
