@@ -133,8 +133,8 @@ final class SourceRules {
   }
 
   /**
-   * The image as one node may use it. Each service has its own search, but a node gets an image only once. So a node must not read
-   * from one that waits for it in another search: each would wait for the other.
+   * The image as one node may use it. Each service has its own search, but a node gets an image only once. So a node must not
+   * read from one that waits for it in another search: each would wait for the other.
    *
    * @param all the transfers of all searches
    */
