@@ -16,7 +16,7 @@ final class GuideRunner {
   /** Output that is written into a page must have been the same for this long. */
   private static final Duration SETTLED = Duration.ofSeconds(15);
   private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
-  /** The swarm itself changed the object between the read and the write of a command. The message asks the reader to repeat it. */
+  /** The swarm itself changed the object between the read and the write of a command. The reader has to repeat it. */
   private static final Pattern COLLISION = Pattern.compile("^Error: .*somebody changed it at the same time");
   private static final Pattern TOKEN = Pattern.compile("SWMTKN-1-\\S+");
 
