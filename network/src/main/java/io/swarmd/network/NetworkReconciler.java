@@ -184,7 +184,8 @@ final class NetworkReconciler {
   private void lookForFirstAddress() {
     Attempt.of("find this node's address", () -> {
       if (underlay.isLoopback() && underlay.findFirstAddress(state.with(imageNodes).nodes().values())) {
-        loop.execute(this::repair);
+        // At once: a pending write must not come between the new address and the repair.
+        repair();
       }
     });
   }
