@@ -73,6 +73,18 @@ class WaitingForUpdatesTest {
   }
 
   @Test
+  void pendingReplacementIsNoCauseOfAPause() {
+    service("a", UpdateState.UPDATING, "");
+    turnsOut(() -> {
+      service("b", UpdateState.PAUSED, "update paused");
+      line.control.tasks.replaceAll(task -> task.toBuilder().setStatus(
+          TaskStatus.newBuilder().setState(TaskState.PENDING)).build());
+    });
+    assertThat(failure("service", "update", "web", "--image", "b", "--wait")).isEqualTo(
+        "Error: service web is not converging: update paused; see 'service ps web'");
+  }
+
+  @Test
   void repeatedErrorIsPrintedOnce() {
     service("a", UpdateState.UPDATING, "");
     turnsOut(() -> {

@@ -39,7 +39,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
     String obstacle = current.isEmpty() && service.getSpec().hasGlobal()
         ? "no node takes a task yet" : obstacle(current, waiting);
     return service.hasJobStatus() ? ofJob(service, status, current, obstacle)
-        : ofService(asked, service, status, current, obstacle);
+        : ofService(asked, service, status, current, obstacle, waiting);
   }
 
   /** Whether an update or its rollback is in progress. */
@@ -71,8 +71,8 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
         UpdateState.UNKNOWN, obstacle, end.failure(job));
   }
 
-  private static ServiceProgress ofService(
-      Service asked, Service service, ServiceStatus status, List<Task> current, String obstacle) {
+  private static ServiceProgress ofService(Service asked, Service service, ServiceStatus status, List<Task> current,
+      String obstacle, Function<Task, Optional<WaitingTask>> waiting) {
     long running = current.stream()
         .filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING).count();
     long desired = status.getDesiredTasks();
@@ -81,8 +81,11 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
     long ended = SlotTasks.givenUp(service, current).stream().filter(TaskStates::completed).count();
     boolean reached = running + ended == desired && status.getRunningTasks() == running && !unknownYet;
     UpdateState update = service.getUpdateStatus().getState();
+    // A replacement that only waits for its turn does not explain why the update stopped.
+    List<Task> failing = current.stream().filter(task -> !task.getStatus().getErr().isEmpty()).toList();
+    String cause = failing.isEmpty() ? "" : obstacle(failing, waiting);
     Optional<String> permanentFailure =
-        stopped(asked, service).map(why -> why + (contains(why, obstacle) ? "" : " (" + obstacle + ")"))
+        stopped(asked, service).map(why -> why + (contains(why, cause) ? "" : " (" + cause + ")"))
             .or(() -> replacing(update) ? Optional.empty() : ended(service, current)).or(() -> endsAgain(service, current));
     return new ServiceProgress(false, running + ended, desired, reached, update, obstacle, permanentFailure);
   }
