@@ -255,7 +255,7 @@ public final class Scheduler implements ControlLoop {
       case WAITING -> {
         forget(id);
         if (!sticky.add(task)) {
-          waiting.add(task);
+          StickyTasks.asOrdinary(task, current).ifPresent(waiting::add);
         }
       }
       case PRESET -> {

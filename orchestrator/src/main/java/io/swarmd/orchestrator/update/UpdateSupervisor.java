@@ -247,6 +247,9 @@ public final class UpdateSupervisor {
 
   /** Call this for a changed task. */
   public void taskChanged(Task task, StoreView view, Instant now) {
+    if (!TaskStates.wanted(task)) {
+      heldTaskEnded(task);
+    }
     boolean atFault = TaskEnd.isFaultOfVersion(task) && !Slots.lostItsNode(task, view);
     changed(task, atFault, slot -> follower(slot, task, view), now).ifPresent(next -> taskChanged(next, view, now));
   }
@@ -319,9 +322,19 @@ public final class UpdateSupervisor {
 
   /** Call this for a deleted task. The update no longer waits for it. */
   public void taskDeleted(Task task, Instant now) {
+    heldTaskEnded(task);
     Slot slot = tasks.remove(task.getId());
     if (slot != null && awaiting(updates.get(slot.serviceId()), slot, task.getId()).isPresent()) {
       delayNext(updates.get(slot.serviceId()), slot, now);
+    }
+  }
+
+  /** Looks at the slot again. Else the update would wait without a task that says what for, as after the removal of a node. */
+  private void heldTaskEnded(Task task) {
+    RollingUpdate update = task.getWaitsForOthers() ? updates.get(task.getServiceId()) : null;
+    if (update != null && update.stage(Slot.of(task)).filter(Stage.Held.class::isInstance).isPresent()) {
+      update.enter(Slot.of(task), new Stage.Due());
+      work.want(Slot.of(task), Reason.UPDATE);
     }
   }
 

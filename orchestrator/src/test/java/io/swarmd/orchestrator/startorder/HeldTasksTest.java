@@ -66,6 +66,15 @@ class HeldTasksTest {
   }
 
   @Test
+  void anUpdateWhoseWaitingTaskIsRemovedGetsAnother() {
+    givenRunning(replicated("s", 2), 2);
+    updateThatWaits("image:2");
+    String first = held().getFirst().getId();
+    rig.write(tx -> tx.delete(Table.TASK, first)).settle();
+    assertThat(held()).singleElement().extracting(Task::getId).isNotEqualTo(first);
+  }
+
+  @Test
   void tasksOfJobsWaitToo() {
     rig.given(node("n1")).start()
         .create(TestObjects.replicatedJob("s", 2, 3).toBuilder().setWaitsForOthers(true).build()).settle();

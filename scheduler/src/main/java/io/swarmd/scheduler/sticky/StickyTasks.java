@@ -113,6 +113,19 @@ public final class StickyTasks {
     return true;
   }
 
+  /**
+   * A waiting task whose service is not sticky, without the label that it may have from before. Empty if a sticky service was
+   * removed: the task is about to go, too, and would start on the data of one that still runs.
+   */
+  public static Optional<Task> asOrdinary(Task task, StoreView view) {
+    if (view.get(Table.SERVICE, task.getServiceId()).isPresent()) {
+      return Optional.of(Sticky.OFF.in(task));
+    }
+    boolean wasSticky = Sticky.of(task.getServiceAnnotations()) != Sticky.OFF
+        || view.get(Table.RESOURCE, slotOf(task)).isPresent();
+    return wasSticky ? Optional.empty() : Optional.of(task);
+  }
+
   public void remove(String taskId) {
     Task task = tasks.isEmpty() ? null : tasks.remove(taskId);
     if (task != null) {
