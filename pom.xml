@@ -15,6 +15,10 @@
 
   <modules>
     <module>bom</module>
+    <module>bom/relocated/ca</module>
+    <module>bom/relocated/membership</module>
+    <module>bom/relocated/simulation</module>
+    <module>bom/relocated/takeover</module>
     <module>test-tools</module>
     <module>loop</module>
     <module>proto</module>
@@ -98,6 +102,7 @@
     <!-- Modules that make a program that is started from bin/ say so, and in which phase its start-up cache is made. -->
     <program>false</program>
     <program.start-up-cache>none</program.start-up-cache>
+    <program.version-phase>none</program.version-phase>
     <!-- Without its start-up cache a program works, but starts slowly. -->
     <start-up-cache.skip>true</start-up-cache.skip>
   </properties>
@@ -344,7 +349,6 @@
           <configuration>
             <archive>
               <manifest>
-                <!-- What the programs print as their version. -->
                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
                 <!-- A program's jar names the others, always in one order: its start-up cache depends on it. -->
                 <addClasspath>${program}</addClasspath>
@@ -375,6 +379,22 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.4</version>
+          <executions>
+            <execution>
+              <!-- For ProgramVersion. The Maven version stays as it is, so that programs which depend on it keep building. -->
+              <id>version-of-the-program</id>
+              <phase>${program.version-phase}</phase>
+              <goals>
+                <goal>exec</goal>
+              </goals>
+              <configuration>
+                <executable>${maven.multiModuleProjectDirectory}/bin/version</executable>
+                <arguments>
+                  <argument>${project.build.outputDirectory}/META-INF/swarmd-version</argument>
+                </arguments>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

@@ -70,6 +70,12 @@
     </dependency>
     <dependency>
       <groupId>io.swarmd</groupId>
+      <artifactId>test-tools</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.swarmd</groupId>
       <artifactId>loop</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -98,7 +98,6 @@
               <executable>${project.basedir}/pack</executable>
               <arguments>
                 <argument>${program.home}</argument>
-                <argument>${project.version}</argument>
                 <argument>${root}/target/dist</argument>
               </arguments>
             </configuration>

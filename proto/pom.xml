@@ -106,6 +106,8 @@
               <compileSourceRoots>
                 <root>${project.build.sourceDirectory}</root>
               </compileSourceRoots>
+              <!-- Else it first deletes what it compiled last time. In a checkout that a release built, that is all of the above. -->
+              <useIncrementalCompilation>false</useIncrementalCompilation>
             </configuration>
           </execution>
         </executions>

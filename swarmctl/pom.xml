@@ -11,6 +11,7 @@
 
   <properties>
     <program>true</program>
+    <program.version-phase>process-classes</program.version-phase>
     <program.start-up-cache>package</program.start-up-cache>
   </properties>
 
@@ -94,6 +95,10 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

@@ -11,6 +11,7 @@
 
   <properties>
     <program>true</program>
+    <program.version-phase>process-classes</program.version-phase>
     <!-- The quickstart says none: to make this cache takes longer than it saves in five starts. -->
     <swarmd.start-up-cache>package</swarmd.start-up-cache>
     <program.start-up-cache>${swarmd.start-up-cache}</program.start-up-cache>
@@ -206,6 +207,10 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

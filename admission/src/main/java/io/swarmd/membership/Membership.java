@@ -3,6 +3,7 @@ package io.swarmd.membership;
 import io.swarmd.api.Cluster;
 import io.swarmd.api.HealthCheckResponse.ServingStatus;
 import io.swarmd.api.Node;
+import io.swarmd.api.NodeDescription;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
@@ -14,14 +15,15 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.membership.MembershipException.Reason;
-import io.swarmd.model.access.Policy;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Index;
 import io.swarmd.store.Store;
 import io.swarmd.store.Table;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.group.ManagerGroup.Member;
+import io.swarmd.store.release.UpgradeGate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -78,6 +80,11 @@ public final class Membership implements AutoCloseable {
    * @param remoteAddress host:port the call came from
    */
   public CompletableFuture<Long> join(String nodeId, String address, String remoteAddress) {
+    return join(nodeId, address, remoteAddress, Release.CURRENT);
+  }
+
+  /** The same for a node of any release. A new manager is refused if it is too old for what the swarm has used. */
+  public CompletableFuture<Long> join(String nodeId, String address, String remoteAddress, Release release) {
     return inTurn(() -> {
       requireLeader();
       requireManager(nodeId);
@@ -88,8 +95,31 @@ public final class Membership implements AutoCloseable {
         return CompletableFuture.completedFuture(known.get().raftId());
       }
       return probed(reachable).thenComposeAsync(healthy -> known.isPresent()
-          ? moved(known.get(), reachable) : added(nodeId, reachable), loop);
+          ? moved(known.get(), reachable)
+          : admitted(nodeId, release).thenComposeAsync(_ -> added(nodeId, reachable), loop), loop);
     });
+  }
+
+  /** Checks the node's release and stores it in one transaction, so that nothing newer is written in between. */
+  private CompletableFuture<Void> admitted(String nodeId, Release requested) {
+    if (!requested.isBefore(Release.CURRENT)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return store.update(tx -> {
+      Optional<Node> node = tx.get(Table.NODE, nodeId);
+      // Only a description shows the difference between the first two releases. A promoted worker has one.
+      Release release = node.flatMap(known -> Release.of(known.getDescription()))
+          .filter(described -> requested.equals(Release.FIRST) && described.equals(Release.SECOND)).orElse(requested);
+      Optional<String> refusal = UpgradeGate.refusalAsManager(tx, release);
+      if (refusal.isEmpty()) {
+        node.filter(known -> !known.hasDescription()).ifPresent(known -> tx.update(Table.NODE, known.toBuilder()
+            .setDescription(NodeDescription.newBuilder().setCanManage(true).setRelease(release.number())).build()));
+      }
+      return refusal;
+    }).thenAccept(refusal -> refusal.ifPresent(why -> {
+      turnAway(nodeId);
+      throw new MembershipException(Reason.TOO_OLD, "this node cannot be a manager: " + why + ", or join with the worker token");
+    }));
   }
 
   /**
@@ -134,11 +164,6 @@ public final class Membership implements AutoCloseable {
       }
       return TimeLimit.on(MemberRemoval.remove(group, raftId), loop, STEP_LIMIT, "removing the member");
     });
-  }
-
-  /** Whether only managers that know teams may join (teams sheet, 1.6). */
-  public boolean hasAccessPolicy() {
-    return store.view().get(Table.RESOURCE, Policy.ID).isPresent();
   }
 
   /** All members. */

@@ -6,7 +6,7 @@ public final class MembershipException extends RuntimeException {
   /** The reason, which the service converts to a gRPC status code. */
   public enum Reason {
     NOT_A_MEMBER, NOT_LEADER, INVALID_ADDRESS, NO_NODE_INFORMATION, NOT_FOUND, QUORUM, UNREACHABLE, NOT_A_MANAGER,
-    BUSY, TIMED_OUT, FAILED
+    BUSY, TIMED_OUT, FAILED, TOO_OLD
   }
 
   private final Reason reason;

@@ -30,6 +30,8 @@ import io.swarmd.csi.NodeStorage;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.node.DiskLabels;
+import io.swarmd.model.release.ProgramVersion;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.resource.GenericResources;
 import java.time.Duration;
 import java.util.Collection;
@@ -256,7 +258,8 @@ public final class Agent implements AutoCloseable {
   private CompletableFuture<NodeDescription> describe() {
     return executor.describe().thenCombine(storage.offer(), (described, offer) -> {
       NodeDescription.Builder full = described.toBuilder().setTlsInfo(settings.tlsInfo().get())
-          .setCanManage(true).setKnowsTeams(true).addAllCsiInfo(offer.volumes()).addAllCsiControllers(offer.controllers());
+          .setCanManage(true).setKnowsTeams(true).setRelease(Release.CURRENT.number()).setVersion(ProgramVersion.TEXT)
+          .addAllCsiInfo(offer.volumes()).addAllCsiControllers(offer.controllers());
       settings.hostname().ifPresent(full::setHostname);
       full.getResourcesBuilder().clearGeneric()
           .addAllGeneric(GenericResources.overridden(described.getResources().getGenericList(), settings.genericResources()));

@@ -2,22 +2,26 @@ package io.swarmd.faults;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.swarmd.agent.program.FirstRelease;
+import io.swarmd.agent.program.BuiltProgram;
+import io.swarmd.agent.program.ReleasedBuild;
 import io.swarmd.faults.cluster.ManagerProcess;
 import io.swarmd.faults.fault.Fault;
 import io.swarmd.faults.fault.NetworkFaults;
 import io.swarmd.faults.fault.ProcessFaults;
 import io.swarmd.faults.history.History;
+import io.swarmd.model.release.Release;
+import io.swarmd.testtools.Released;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades managers from the first release to the current version one by one, the leader last, as described in docs/upgrade.md.
+ * Upgrades managers from each release to the current version one by one, the leader last, as described in docs/upgrade.md.
  * Between the steps the leadership is transferred and connections are cut, so that both versions lead, follow and elect.
  */
 @Tag("soak")
@@ -28,10 +32,11 @@ class UpgradeSoakTest {
       ProcessFaults.LEADER_PAUSED, NetworkFaults.LEADER_DEAF, ProcessFaults.LEADER_KILLED, NetworkFaults.LINK_CUT,
       ProcessFaults.FOLLOWER_KILLED, ProcessFaults.LEADER_KILLED);
 
-  @Test
-  void allGuaranteesHoldWhileVersionsWorkTogether() throws IOException {
-    FirstRelease release = FirstRelease.get();
-    try (FaultRun run = FaultRun.start("upgrade", MANAGERS, Long.getLong("faults.seed"), release.program("swarmd"))) {
+  @ParameterizedTest
+  @MethodSource(Released.EACH)
+  void allGuaranteesHoldWhileVersionsWorkTogether(Release release) throws IOException, InterruptedException {
+    BuiltProgram released = ReleasedBuild.program(release, "swarmd");
+    try (FaultRun run = FaultRun.start("upgrade", MANAGERS, Long.getLong("faults.seed"), released)) {
       BETWEEN.forEach(fault -> fault.missing(run.managers()).ifPresent(missing -> assumeTrue(false, missing)));
       run.check();
       List<ManagerProcess> old = new ArrayList<>(run.managers().all());

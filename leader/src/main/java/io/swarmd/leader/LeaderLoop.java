@@ -13,6 +13,8 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Metrics;
 import io.swarmd.membership.machine.CoLocatedEngines;
+import io.swarmd.model.release.Need;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.scaling.TaskUse;
 import io.swarmd.orchestrator.TaskOrchestrator;
@@ -28,24 +30,40 @@ import io.swarmd.orchestrator.schedule.TaskCommands;
 import io.swarmd.orchestrator.startorder.StartGate;
 import io.swarmd.orchestrator.sticky.SlotHomes;
 import io.swarmd.scheduler.Scheduler;
+import io.swarmd.store.Change;
+import io.swarmd.store.ChangeSet;
 import io.swarmd.store.ControlLoop;
 import io.swarmd.store.Store;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Subscription;
+import io.swarmd.store.Table;
 import io.swarmd.store.control.ControlLoopRunner;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.release.UpgradeGate;
 import io.swarmd.volumes.DriverControllers;
 import io.swarmd.volumes.VolumeLoop;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A control loop that runs on the leader.
  *
  * @param environment where it gets its thread
  * @param control makes it anew for each term
+ * @param since the release that all managers need before it runs; for loops that write new fields, or act on labels, unasked
  */
-public record LeaderLoop(String name, Environment environment, Supplier<? extends ControlLoop> control) {
+public record LeaderLoop(String name, Environment environment, Supplier<? extends ControlLoop> control, Release since) {
+
+  /** A loop that runs beside managers of any release. */
+  public LeaderLoop(String name, Environment environment, Supplier<? extends ControlLoop> control) {
+    this(name, environment, control, Release.FIRST);
+  }
 
   /**
    * What managers may have in different ways.
@@ -79,21 +97,21 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
             nodeId -> managers.members().stream().anyMatch(member -> member.nodeId().equals(nodeId)))),
         new LeaderLoop("root-rotation", shared, () -> new RotationLoop(settings.secrets())),
         new LeaderLoop("allocator", shared, () -> new Allocator(settings.allocation())),
-        new LeaderLoop("tunnels", shared, TunnelAdmissions::new),
+        new LeaderLoop("tunnels", shared, TunnelAdmissions::new, Release.THIRD),
         new LeaderLoop("scheduler", shared, Scheduler::new),
         new LeaderLoop("orchestrator", shared, () -> new TaskOrchestrator(own)),
         new LeaderLoop("rollouts", shared, () -> new Rollouts(settings.requests())),
         new LeaderLoop("reaper", shared, TaskReaper::new),
-        new LeaderLoop("schedules", shared, Schedules::new),
-        new LeaderLoop("exec-jobs", shared, () -> new ExecJobs(settings.commands())),
-        new LeaderLoop("scaling", shared, () -> new Scaler(settings.use())),
+        new LeaderLoop("schedules", shared, Schedules::new, Release.THIRD),
+        new LeaderLoop("exec-jobs", shared, () -> new ExecJobs(settings.commands()), Release.THIRD),
+        new LeaderLoop("scaling", shared, () -> new Scaler(settings.use()), Release.THIRD),
         new LeaderLoop("start-gate", shared, StartGate::new),
         new LeaderLoop("changed-data", shared, ChangedData::new),
         new LeaderLoop("slot-homes", shared, SlotHomes::new),
         new LeaderLoop("enforcer", shared, ConstraintEnforcer::new),
         new LeaderLoop("volumes", shared, () -> new VolumeLoop(settings.drivers())),
         new LeaderLoop("volume-enforcer", shared, VolumeEnforcer::new),
-        new LeaderLoop("machines", shared, CoLocatedEngines::new));
+        new LeaderLoop("machines", shared, CoLocatedEngines::new, Release.SECOND));
   }
 
   /**
@@ -103,10 +121,68 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
    */
   public Runnable start(Store store, long term, Metrics metrics) {
     EventLoop loop = environment.newLoop(name);
-    ControlLoopRunner runner = ControlLoopRunner.start(environment, store, control.get(), loop, term, metrics);
+    Supplier<ControlLoopRunner> runners = () -> ControlLoopRunner.start(environment, store, control.get(), loop, term, metrics);
+    Runnable stop = since.equals(Release.FIRST) ? runners.get()::close
+        : new GatedRunner(new Need(since, "the leader's loop " + name), runners).start(store, loop);
     return () -> {
-      runner.close();
+      stop.run();
       loop.close();
     };
+  }
+
+  /** Runs a control loop only while all managers have its release. */
+  private static final class GatedRunner implements Subscription.Watcher {
+
+    private static final Logger log = LoggerFactory.getLogger(LeaderLoop.class);
+
+    private final Need need;
+    private final Supplier<ControlLoopRunner> runners;
+    private Optional<ControlLoopRunner> running = Optional.empty();
+    private boolean stopped;
+
+    GatedRunner(Need need, Supplier<ControlLoopRunner> runners) {
+      this.need = need;
+      this.runners = runners;
+    }
+
+    /** Returns what stops it. */
+    synchronized Runnable start(Store store, EventLoop loop) {
+      Subscription managers = store.watch(loop, this);
+      UpgradeGate.refusal(managers.start(), need).ifPresent(log::info);
+      onResync(managers.start());
+      return () -> {
+        managers.close();
+        stop();
+      };
+    }
+
+    private synchronized void stop() {
+      stopped = true;
+      running.ifPresent(ControlLoopRunner::close);
+    }
+
+    @Override
+    public Collection<Table<?>> kinds() {
+      return List.of(Table.NODE, Table.EXTENSION);
+    }
+
+    @Override
+    public boolean isWokenBy(Change<?> change, StoreView after) {
+      return UpgradeGate.isChangedBy(change);
+    }
+
+    @Override
+    public void onChanges(ChangeSet changes) {
+      onResync(changes.after());
+    }
+
+    @Override
+    public synchronized void onResync(StoreView view) {
+      boolean open = UpgradeGate.isOpen(view, need.release());
+      if (!stopped && open != running.isPresent()) {
+        running.ifPresent(ControlLoopRunner::close);
+        running = open ? Optional.of(runners.get()) : Optional.empty();
+      }
+    }
   }
 }

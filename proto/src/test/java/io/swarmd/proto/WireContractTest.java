@@ -73,6 +73,7 @@ class WireContractTest {
     assertThat(own).containsExactlyInAnyOrder(PACKAGE + "NodeStatus.down_since", PACKAGE + "Node.released_addresses",
         PACKAGE + "NodeDescription.can_manage", PACKAGE + "JoinRequest.can_manage", PACKAGE + "Task.restarts",
         PACKAGE + "NodeDescription.knows_teams", PACKAGE + "JoinRequest.knows_teams",
+        PACKAGE + "NodeDescription.release", PACKAGE + "NodeDescription.version", PACKAGE + "JoinRequest.release",
         PACKAGE + "Node.swarmd_beside", PACKAGE + "Node.manager_beside", PACKAGE + "Node.tunnel",
         PACKAGE + "NodeDescription.tunnel", PACKAGE + "NodeDescription.csi_controllers",
         PACKAGE + "Volume.message", PACKAGE + "VolumePublishStatus.csi_node_id",

@@ -5,6 +5,8 @@ import io.swarmd.api.Config;
 import io.swarmd.api.ConfigReference;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.NetworkAttachmentConfig;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeRole;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
@@ -84,11 +86,17 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   public static final Index<Resource> RESOURCE_BY_KIND = new Index<>(Table.RESOURCE, "kind",
       r -> unlessEmpty(kindKey(r.getKind())));
 
+  /** The one key of {@link #NODE_BY_ROLE}. */
+  public static final String MANAGERS = "managers";
+  /** Nodes that are managers, or are about to be. Workers have no key. */
+  public static final Index<Node> NODE_BY_ROLE = new Index<>(Table.NODE, "role",
+      n -> n.getRole() == NodeRole.MANAGER || n.getSpec().getDesiredRole() == NodeRole.MANAGER ? List.of(MANAGERS) : List.of());
+
   /** All indexes except id and name, which every table has. */
   public static final List<Index<?>> ALL = List.of(TASK_BY_SERVICE, TASK_BY_NODE, TASK_BY_SLOT, TASK_BY_NETWORK,
       TASK_BY_SECRET, TASK_BY_CONFIG, TASK_BY_VOLUME, SERVICE_BY_NETWORK, SERVICE_BY_SECRET, SERVICE_BY_CONFIG,
-      SERVICE_BY_DEPENDENCY, SERVICE_BY_START_ORDER, RESOURCE_BY_KIND, VOLUME_BY_NODE, VOLUME_BY_SECRET, FORMER_SECRET, FORMER_CONFIG,
-      SECRET_BY_REGISTRY, SERVICE_BY_PORT);
+      SERVICE_BY_DEPENDENCY, SERVICE_BY_START_ORDER, RESOURCE_BY_KIND, VOLUME_BY_NODE, VOLUME_BY_SECRET, FORMER_SECRET,
+      FORMER_CONFIG, SECRET_BY_REGISTRY, SERVICE_BY_PORT, NODE_BY_ROLE);
 
   /**
    * The key of a slot in {@link #TASK_BY_SLOT}: service and node, or service and slot number for slots that are not tied to a

@@ -21,7 +21,9 @@ public final class StoreException extends RuntimeException {
     NOT_LEADER("raft: failed to process the request: node lost leader status"),
     /** The write was submitted, but leadership or the log was lost before the commit was confirmed: it may still be committed. */
     OUTCOME_UNKNOWN("raft: failed to process the request: node lost leader status"),
-    STOPPED("raft: failed to process the request: node is stopped");
+    STOPPED("raft: failed to process the request: node is stopped"),
+    /** Nothing was written: some managers would not understand it. The text names them. */
+    OLDER_MANAGERS("some managers run an older release");
 
     private final String text;
 

@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl;
 
+import io.swarmd.model.release.ProgramVersion;
 import io.swarmd.swarmctl.access.AccessCommands;
 import io.swarmd.swarmctl.audit.AuditCommand;
 import io.swarmd.swarmctl.cluster.ClusterCommands;
@@ -52,7 +53,7 @@ public final class SwarmctlMain {
       new Example("swarmctl service rm web", "end them"));
   private static final Command VERSION = Command.of("version", "Print the version", "",
       ArgumentRule.none("version command takes no arguments"), List.of(),
-      in -> in.out().println(NAME + " swarmd " + version()));
+      in -> in.out().println(NAME + " swarmd " + ProgramVersion.TEXT));
 
   private SwarmctlMain() {}
 
@@ -93,10 +94,5 @@ public final class SwarmctlMain {
         Section.of("This program", LoginCommands.login(), LoginCommands.logout(), CompletionCommands.group(),
             Help.command(whole), VERSION)),
         List.of(CompletionCommands.suggest(whole), ManualCommand.of(whole)));
-  }
-
-  private static String version() {
-    String built = SwarmctlMain.class.getPackage().getImplementationVersion();
-    return built == null ? "unknown" : built;
   }
 }

@@ -47,11 +47,29 @@ class ListingTest {
   @Test
   void wideTablesHaveMoreColumns() {
     assertThat(line.shows("node", "ls", "--format", "wide")).isEqualTo("""
-        ID  Name   Membership  Status  Availability  Manager Status  Engine Version  Address   Labels
-        --  ----   ----------  ------  ------------  --------------  --------------  -------   ------
-        n1  alpha  ACCEPTED    READY   ACTIVE                        28.0            10.0.0.1  zone=a
-        n2  beta   ACCEPTED    DOWN    ACTIVE                        28.0            10.0.0.1  zone=a
+        ID  Name   Membership  Status  Availability  Manager Status  Engine Version  Address   Labels  Version
+        --  ----   ----------  ------  ------------  --------------  --------------  -------   ------  -------
+        n1  alpha  ACCEPTED    READY   ACTIVE                        28.0            10.0.0.1  zone=a \s
+        n2  beta   ACCEPTED    DOWN    ACTIVE                        28.0            10.0.0.1  zone=a \s
         """);
+  }
+
+  @Test
+  void versionsAreShownWhileTheyDiffer() {
+    line.control.nodes.add(swarmd("n3", "0.1.20270105.080000"));
+    assertThat(line.shows("node", "ls")).as("Engines have no version of swarmd").doesNotContain("Version");
+
+    line.control.nodes.add(swarmd("n4", ""));
+    assertThat(line.shows("node", "ls").lines().map(String::strip)).satisfiesExactly(
+        titles -> assertThat(titles).endsWith("Manager Status  Version"), _ -> { },
+        engine -> assertThat(engine).endsWith("ACTIVE"), engine -> assertThat(engine).endsWith("ACTIVE"),
+        upgraded -> assertThat(upgraded).endsWith(" 0.1.20270105.080000"), old -> assertThat(old).endsWith(" f56c90f0"));
+  }
+
+  private static Node swarmd(String id, String version) {
+    Node.Builder node = node(id, id, NodeStatus.State.READY).toBuilder();
+    node.getDescriptionBuilder().setCanManage(true).setKnowsTeams(true).setVersion(version);
+    return node.build();
   }
 
   @Test

@@ -2,26 +2,27 @@ package io.swarmd.swarmctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.model.release.Release;
 import io.swarmd.swarmctl.command.CommandPath;
 import io.swarmd.swarmctl.command.Entry;
 import io.swarmd.swarmctl.command.Flag;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import io.swarmd.testtools.Released;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** All commands and flags of the first release still exist, with all their names, so that scripts continue to work. */
+/** All commands and flags of each release still exist, with all their names, so that scripts continue to work. */
 class ReleasedCommandsTest {
 
-  @Test
-  void allCommandsAndFlagsOfTheFirstReleaseExist() throws IOException {
-    try (InputStream released = ReleasedCommandsTest.class.getResourceAsStream("/released/commands.txt")) {
-      assertThat(lines()).containsAll(new String(released.readAllBytes(), StandardCharsets.UTF_8).lines().toList());
-    }
+  @ParameterizedTest
+  @MethodSource(Released.EACH)
+  void allCommandsAndFlagsExist(Release release) {
+    assertThat(Released.lines(release, "commands")).isSubsetOf(Set.copyOf(lines()));
   }
 
+  /** bin/record-release calls this in the release's own sources. */
   static List<String> lines() {
     return lines("swarmctl", SwarmctlMain.catalogue(name -> null).top()).toList();
   }

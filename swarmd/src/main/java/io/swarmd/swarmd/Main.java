@@ -10,6 +10,7 @@ import io.swarmd.identity.boringssl.BoringSsl;
 import io.swarmd.identity.certificate.CertificateAuthority;
 import io.swarmd.identity.tls.ServerNames;
 import io.swarmd.identity.tls.TlsContexts;
+import io.swarmd.model.release.ProgramVersion;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.swarmd.dump.Dump;
 import io.swarmd.swarmd.failure.FailureMessage;
@@ -97,7 +98,7 @@ public final class Main {
         return 0;
       }
       if (options.version) {
-        System.out.println(PROGRAM + version());
+        System.out.println(PROGRAM + ProgramVersion.TEXT);
         return 0;
       }
       if (options.configurationFile == null) {
@@ -166,7 +167,7 @@ public final class Main {
   private static int serveDocker(Options options, List<String> arguments) {
     ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(LogLevel.parse(options.logLevel));
     try (OwnPage page = OwnPage.of(options); SwarmMode swarm = SwarmMode.start(arguments, options.stateDirectory);
-        EngineApi api = EngineApi.start(options.engineApi.listeners(), RunningProgram.describe(version(), options),
+        EngineApi api = EngineApi.start(options.engineApi.listeners(), RunningProgram.describe(ProgramVersion.TEXT, options),
         swarm, LocalEngine.at(options::engineAddress))) {
       page.show(() -> swarm.standing().managers());
       Thread stop = new Thread(() -> {
@@ -195,11 +196,6 @@ public final class Main {
   private static int failed(String line) {
     System.err.println("Error: " + VisibleText.message(line));
     return 1;
-  }
-
-  private static String version() {
-    String version = Main.class.getPackage().getImplementationVersion();
-    return version != null ? version : "development";
   }
 
   /**

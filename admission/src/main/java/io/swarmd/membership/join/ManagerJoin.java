@@ -5,6 +5,7 @@ import io.swarmd.api.JoinRequest;
 import io.swarmd.api.JoinResponse;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.model.release.Release;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -50,8 +51,9 @@ public final class ManagerJoin implements AutoCloseable {
           new IllegalStateException("attempted to join raft cluster without knowing own address"));
     }
     CompletableFuture<JoinResponse> answer = new CompletableFuture<>();
-    Attempt attempt = new Attempt(JoinRequest.newBuilder().setAddr(address).setCanManage(true).setKnowsTeams(true).build(),
-        environment.monotonicNanos() + patience.toNanos(), answer);
+    JoinRequest request = JoinRequest.newBuilder().setAddr(address).setCanManage(true).setKnowsTeams(true)
+        .setRelease(Release.CURRENT.number()).build();
+    Attempt attempt = new Attempt(request, environment.monotonicNanos() + patience.toNanos(), answer);
     loop.execute(() -> attempt.begin(FIRST_PAUSE));
     return answer;
   }

@@ -34,6 +34,8 @@ final class Answers {
     return switch (reason) {
       case NOT_A_MEMBER, NOT_LEADER, QUORUM, UNREACHABLE, NOT_A_MANAGER -> Status.Code.FAILED_PRECONDITION;
       case INVALID_ADDRESS, NO_NODE_INFORMATION -> Status.Code.INVALID_ARGUMENT;
+      // Older releases give up at this code and print the text. After FAILED_PRECONDITION they would try again.
+      case TOO_OLD -> Status.Code.INVALID_ARGUMENT;
       case NOT_FOUND -> Status.Code.NOT_FOUND;
       case BUSY -> Status.Code.RESOURCE_EXHAUSTED;
       case TIMED_OUT -> Status.Code.DEADLINE_EXCEEDED;

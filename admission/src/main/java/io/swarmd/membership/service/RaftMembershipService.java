@@ -1,6 +1,5 @@
 package io.swarmd.membership.service;
 
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.JoinRequest;
 import io.swarmd.api.JoinResponse;
@@ -12,6 +11,7 @@ import io.swarmd.api.RaftMembershipGrpc;
 import io.swarmd.identity.Caller;
 import io.swarmd.membership.Membership;
 import io.swarmd.membership.MembershipException;
+import io.swarmd.model.release.Release;
 import io.swarmd.store.group.ManagerGroup.Member;
 
 /** Joining and leaving over gRPC; always for the node in the caller's certificate, never for one named in the request. */
@@ -31,14 +31,7 @@ public final class RaftMembershipService extends RaftMembershipGrpc.RaftMembersh
       membership.turnAway(caller.nodeId());
       return;
     }
-    if (!request.getKnowsTeams() && membership.hasAccessPolicy()) {
-      observer.onError(Status.FAILED_PRECONDITION.withDescription("this cluster has an access policy, which a swarmd of this "
-          + "release would not enforce: upgrade it before it joins as a manager, or join with the worker token")
-          .asRuntimeException());
-      membership.turnAway(caller.nodeId());
-      return;
-    }
-    Answers.answer(membership.join(caller.nodeId(), request.getAddr(), caller.remoteAddress()), observer,
+    Answers.answer(membership.join(caller.nodeId(), request.getAddr(), caller.remoteAddress(), Release.of(request)), observer,
         raftId -> JoinResponse.newBuilder()
             .setRaftId(raftId)
             .addAllMembers(membership.members().stream().map(Members::toWire).toList())

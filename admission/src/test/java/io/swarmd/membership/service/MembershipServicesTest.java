@@ -24,6 +24,8 @@ import io.swarmd.api.JoinResponse;
 import io.swarmd.api.LeaveRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
+import io.swarmd.api.NodeRole;
+import io.swarmd.api.NodeSpec;
 import io.swarmd.api.ProcessRaftMessageRequest;
 import io.swarmd.api.RaftGrpc;
 import io.swarmd.api.RaftMember;
@@ -39,7 +41,9 @@ import io.swarmd.membership.ScriptedGroup;
 import io.swarmd.membership.join.ChannelJoinCall;
 import io.swarmd.membership.join.ManagerJoin;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.release.Release;
 import io.swarmd.store.Table;
+import io.swarmd.store.release.UpgradeGate;
 import io.swarmd.store.simulated.StoreFixture;
 import java.time.Duration;
 import java.util.Optional;
@@ -130,6 +134,35 @@ class MembershipServicesTest {
         .hasMessage("INVALID_ARGUMENT: no node information provided");
   }
 
+  /** It has presented the managers' token, and has no description yet. */
+  private static Node joining() {
+    return Node.newBuilder().setId("n2").setSpec(NodeSpec.newBuilder().setDesiredRole(NodeRole.MANAGER)).build();
+  }
+
+  @Test
+  void anOlderManagerHoldsNewFeaturesBackFromTheMomentItJoins() {
+    store.commit(joining());
+    assertThat(UpgradeGate.isOpen(store.view(), Release.THIRD)).isTrue();
+    join("10.0.0.2:4242").join();
+    assertThat(UpgradeGate.isOpen(store.view(), Release.THIRD)).isFalse();
+  }
+
+  @Test
+  void aManagerThatIsTooOldIsToldWhyAndRemoved() {
+    Cluster.Builder cluster = Cluster.newBuilder().setId("c");
+    cluster.getSpecBuilder().getAnnotationsBuilder().setName("default");
+    Node.Builder leader = Node.newBuilder().setId("n1").setRole(NodeRole.MANAGER);
+    leader.getDescriptionBuilder().setHostname("m1");
+    leader.getTunnelBuilder().setAddress("100.64.0.1");
+    store.commit(cluster.build(), leader.build(), joining());
+
+    assertThat(join("10.0.0.2:4242").exceptionNow()).hasMessage("INVALID_ARGUMENT: this node cannot be a manager: its swarmd is "
+        + "of an older release, and this swarm has used what managers know since release f56c90f0 (a WireGuard key for node m1); "
+        + "upgrade it first, or join with the worker token");
+    assertThat(group.members()).hasSize(1);
+    assertThat(store.view().get(Table.NODE, "n2")).isEmpty();
+  }
+
   @Test
   void addressesAreResolved() {
     RaftGrpc.RaftBlockingStub raft = RaftGrpc.newBlockingStub(channel);
@@ -190,7 +223,7 @@ class MembershipServicesTest {
   void onlyManagersThatKnowTeamsJoinUnderAnAccessPolicy() {
     store.commit(Policy.EXTENSION, new Policy(AccessPolicy.getDefaultInstance()).toResource(Optional.empty()));
     assertThat(join("10.0.0.2:4242").exceptionNow())
-        .hasMessageStartingWith("FAILED_PRECONDITION: this cluster has an access policy");
+        .hasMessageStartingWith("INVALID_ARGUMENT: this node cannot be a manager").hasMessageContaining("the access policy");
     assertThat(group.members()).hasSize(1);
 
     try (ManagerJoin current = new ManagerJoin(environment, new ChannelJoinCall(this::channel))) {

@@ -7,31 +7,41 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
+import io.swarmd.model.container.ContainerSetting;
+import io.swarmd.model.release.Release;
+import io.swarmd.testtools.Released;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Stream;
 
-/** Programs written with the first release's libraries go on with those of today. */
+/** What programs, dashboards and Compose files use of each release is still in the classes of today. */
 @ArchTag("longer")
 @AnalyzeClasses(packages = "io.swarmd", importOptions = ImportOption.DoNotIncludeTests.class)
 class ReleasedClassesTest {
 
   @ArchTest
-  static void everyPublicMemberOfTheFirstReleaseIsThere(JavaClasses classes) throws IOException {
-    assertThat(PublicApi.parse(released("classes.txt")).brokenBy(PublicApi.of(classes)))
-        .as("keep the old name working beside the new one").isEmpty();
+  static void everyPromisedMemberIsThere(JavaClasses classes) {
+    PublicApi today = PublicApi.of(classes);
+    assertThat(Release.released()).allSatisfy(release -> assertThat(
+        PublicApi.parse(Released.lines(release, "classes")).brokenBy(today))
+        .as("keep the old name working beside the new one").isEmpty());
   }
 
   /** Dashboards and alerts ask for metrics by these names. */
   @ArchTest
-  static void everyMetricOfTheFirstReleaseIsMeasured(JavaClasses classes) throws IOException {
-    assertThat(new Constants(classes).texts()).containsAll(released("metrics.txt"));
+  static void everyMetricIsMeasured(JavaClasses classes) {
+    Set<String> texts = new Constants(classes).texts();
+    assertThat(released("metrics").filter(name -> !texts.contains(name))).isEmpty();
   }
 
-  private static List<String> released(String file) throws IOException {
-    try (InputStream text = ReleasedClassesTest.class.getResourceAsStream("/released/" + file)) {
-      return new String(text.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-    }
+  @ArchTest
+  static void everyLabelIsRead(JavaClasses classes) {
+    Set<String> texts = new HashSet<>(new Constants(classes).texts());
+    ContainerSetting.all().forEach(setting -> texts.add(setting.label()));
+    assertThat(released("labels").filter(name -> !texts.contains(name))).isEmpty();
+  }
+
+  private static Stream<String> released(String list) {
+    return Release.released().stream().flatMap(release -> Released.lines(release, list).stream());
   }
 }

@@ -22,6 +22,8 @@ public final class Failure {
       case ExecutionException wrapped when wrapped.getCause() != null -> status(wrapped.getCause());
       case StatusRuntimeException refused -> refused.getStatus();
       case StatusException refused -> refused.getStatus();
+      case StoreException refused when refused.reason() == StoreException.Reason.OLDER_MANAGERS ->
+          Status.FAILED_PRECONDITION.withDescription(refused.getMessage());
       case StoreException refused -> Status.UNKNOWN.withDescription(refused.getMessage());
       default -> unexpected(failure);
     };

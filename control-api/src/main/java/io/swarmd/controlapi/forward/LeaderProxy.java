@@ -34,6 +34,7 @@ import java.util.function.Supplier;
 public final class LeaderProxy implements ServerInterceptor {
 
   private final Port port;
+  private final Store store;
   private final LeaderSearch search;
   private final LeaderChannels channels;
   private final PendingRelays relays;
@@ -41,6 +42,7 @@ public final class LeaderProxy implements ServerInterceptor {
   public LeaderProxy(
       Port port, Environment environment, Store store, ManagerGroup managers, LeaderChannels channels) {
     this.port = port;
+    this.store = store;
     this.channels = channels;
     this.relays = new PendingRelays(managers);
     this.search = new LeaderSearch(port, environment, store, managers, channels);
@@ -68,7 +70,9 @@ public final class LeaderProxy implements ServerInterceptor {
       Target target, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     return switch (target) {
       case Target.Here here -> next.startCall(call, headers);
-      case Target.There there -> forward(there.leader(), call, headers, next);
+      case Target.There there -> OlderLeader.of(store, there.leader())
+          .map(older -> older.guard(call, guarded -> forward(there.leader(), guarded, headers, next)))
+          .orElseGet(() -> forward(there.leader(), call, headers, next));
     };
   }
 

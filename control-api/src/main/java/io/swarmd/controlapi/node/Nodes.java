@@ -17,14 +17,15 @@ import io.swarmd.controlapi.call.KnownValues;
 import io.swarmd.controlapi.call.ObjectNames;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.listing.Listing;
-import io.swarmd.model.access.Policy;
 import io.swarmd.model.certificate.CertificateFields;
+import io.swarmd.model.release.Release;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.group.ManagerGroup.Member;
 import io.swarmd.store.group.Quorum;
+import io.swarmd.store.release.UpgradeGate;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -76,7 +77,7 @@ public final class Nodes {
       Demotion.check(snapshot, seen, request.getSpec(), managers);
       return tx -> {
         Node stored = find(tx, request.getNodeId());
-        Promotion.checkKnowsTeams(tx, stored, request.getSpec());
+        Promotion.checkRelease(tx, stored, request.getSpec());
         Node changed = stored.toBuilder().setSpec(request.getSpec())
             .setMeta(Meta.newBuilder(stored.getMeta()).setVersion(request.getNodeVersion())).build();
         return UpdateNodeResponse.newBuilder().setNode(CertificateFields.withoutKeys(tx.update(Table.NODE, changed))).build();
@@ -136,12 +137,12 @@ public final class Nodes {
               + "once it is READY");
     }
 
-    /** An older manager would lift every limit of the access policy (teams sheet, 1.6). */
-    static void checkKnowsTeams(StoreView view, Node node, NodeSpec wanted) {
-      if (is(node, wanted) && !node.getDescription().getKnowsTeams() && view.get(Table.RESOURCE, Policy.ID).isPresent()) {
-        throw Refusal.failedPrecondition("node " + ObjectNames.of(node) + " cannot be a manager: its swarmd is of an older "
-            + "release, which would not enforce the access policy; upgrade it first");
-      }
+    /** Throws if the spec promotes a node whose release is too old for what the swarm has used. */
+    static void checkRelease(StoreView view, Node node, NodeSpec wanted) {
+      Release.of(node.getDescription()).filter(_ -> is(node, wanted))
+          .flatMap(release -> UpgradeGate.refusalAsManager(view, release)).ifPresent(why -> {
+            throw Refusal.failedPrecondition("node " + ObjectNames.of(node) + " cannot be a manager: " + why);
+          });
     }
 
     private static boolean is(Node node, NodeSpec wanted) {

@@ -9,7 +9,9 @@ import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.network.Ingress;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.id.ObjectId;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.scaling.AskedCount;
+import io.swarmd.model.schedule.PresentService;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.startorder.StartOrder;
@@ -18,6 +20,7 @@ import io.swarmd.store.StoreException;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.release.UpgradeGate;
 import java.util.function.Function;
 
 /** Creates services (control sheet, 7.2). Rules that need all services or networks run on a snapshot. */
@@ -41,9 +44,10 @@ public final class ServiceCreation {
         asked.getJobStatusBuilder().clearLastExecution();
       }
     }
-    AskedCount count = AskedCount.first(spec, request.getCountSource());
-    Service service = count.applyTo(asked).build();
     return snapshot -> {
+      AskedCount count = UpgradeGate.isOpen(snapshot, Release.THIRD) ? AskedCount.first(spec, request.getCountSource())
+          : AskedCount.unscaled(spec);
+      Service service = count.applyTo(PresentService.withRuns(asked)).build();
       NetworkUse.checkNotIngress(snapshot, spec);
       PortUse.check(snapshot, spec, service.getId());
       if (Ingress.neededBy(spec.getEndpoint())) {

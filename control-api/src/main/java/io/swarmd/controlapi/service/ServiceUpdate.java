@@ -10,6 +10,7 @@ import io.swarmd.controlapi.call.ObjectNames;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.network.Ingress;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.scaling.AskedCount;
 import io.swarmd.model.schedule.PresentService;
 import io.swarmd.model.service.ServiceMode;
@@ -20,6 +21,7 @@ import io.swarmd.model.update.SpecChange;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.release.UpgradeGate;
 import java.util.function.Function;
 
 /** Updates a service, or rolls it back to its previous spec (control sheet, 7.3). */
@@ -50,8 +52,10 @@ public final class ServiceUpdate {
       return tx -> {
         Service stored = Services.find(tx, request.getServiceId());
         boolean back = request.getRollback() == UpdateServiceRequest.Rollback.PREVIOUS && stored.hasPreviousSpec();
-        AskedCount count = AskedCount.of(stored, back ? SpecChange.back(stored) : spec,
-            back ? CountSource.COUNT_BY_HAND : request.getCountSource(), environment.now());
+        ServiceSpec asked = back ? SpecChange.back(stored) : spec;
+        AskedCount count = stored.hasScaling() || UpgradeGate.isOpen(tx, Release.THIRD)
+            ? AskedCount.of(stored, asked, back ? CountSource.COUNT_BY_HAND : request.getCountSource(), environment.now())
+            : AskedCount.unscaled(asked);
         Service changed = count.applyTo(
             changed(tx, stored, back ? request : request.toBuilder().setSpec(count.spec()).build()).toBuilder()).build();
         NetworkUse.checkIngressThere(ingressThere, changed.getSpec());
@@ -75,6 +79,9 @@ public final class ServiceUpdate {
     }
     Service.Builder changed = request.getRollback() == UpdateServiceRequest.Rollback.PREVIOUS
         ? CarefulChange.rolledBack(stored, rolledBack(stored)) : SpecChange.asked(stored, spec, request.getServiceVersion());
+    if (UpgradeGate.isOpen(tx, Release.THIRD)) {
+      PresentService.withRuns(changed);
+    }
     if (ServiceMode.of(stored).job() && !PresentService.isScheduled(changed.build())) {
       // A job starts a new iteration. It has no update status, as nothing would ever complete it.
       changed.clearUpdateStatus().setJobStatus(JobIterations.next(stored.getJobStatus(), environment.now()))

@@ -26,9 +26,12 @@ import io.swarmd.api.CreateServiceResponse;
 import io.swarmd.api.DispatcherGrpc;
 import io.swarmd.api.HeartbeatRequest;
 import io.swarmd.api.HeartbeatResponse;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeRole;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.SessionMessage;
 import io.swarmd.api.SessionRequest;
-import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.ExplainTasksRequest;
 import io.swarmd.api.v1.ExplainTasksResponse;
 import io.swarmd.api.v1.WaitingGrpc;
@@ -53,6 +56,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -208,6 +212,47 @@ class LeaderProxyTest {
   }
 
   @Tag("control-3")
+  /** The follower's channel to its control socket, while the leader runs the first release. */
+  private Channel followerOfTheFirstRelease() {
+    Node.Builder leader = Node.newBuilder().setId(LEADER.nodeId()).setRole(NodeRole.MANAGER);
+    leader.getDescriptionBuilder().setHostname("m1").setCanManage(true);
+    followerStore.group().elect(0);
+    environment.runDue();
+    followerStore.commit(leader.build());
+    deposeFollower();
+    serve("follower", followerStore.store(), calledBy(SELF), proxy(Port.CONTROL_SOCKET));
+    return channel("follower");
+  }
+
+  @Test
+  void whatAnOlderLeaderWouldIgnoreDoesNotReachIt() {
+    serve(LEADER.address(), leaderStore.store());
+    ControlGrpc.ControlFutureStub follower = ControlGrpc.newFutureStub(followerOfTheFirstRelease());
+    CreateServiceRequest.Builder request = CreateServiceRequest.newBuilder();
+    request.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("host");
+    request.getSpecBuilder().getReplicatedBuilder().setReplicas(1);
+    request.getSpecBuilder().getAnnotationsBuilder().setName("plain");
+    follower.createService(request.build());
+    request.getSpecBuilder().getAnnotationsBuilder().setName("nightly").putLabels("swarmd.schedule", "0 3 * * *");
+    Future<?> scheduled = follower.createService(request.build());
+    Future<?> back = follower.updateService(UpdateServiceRequest.newBuilder().setRollbackTo(2).build());
+    environment.runDue();
+
+    assertThat(scheduled.exceptionNow()).hasMessageStartingWith("FAILED_PRECONDITION: label swarmd.schedule of service nightly "
+        + "needs a newer swarmd on all managers: upgrade m1 (ffbda47) first");
+    assertThat(back.exceptionNow()).hasMessageStartingWith("FAILED_PRECONDITION: a rollback to a numbered version needs");
+    assertThat(leaderStore.view().all(Table.SERVICE)).extracting(Table.SERVICE::objectName).containsExactly("plain");
+  }
+
+  @Test
+  void aCallThatAnOlderLeaderLacksNamesIt() throws IOException {
+    servers.add(InProcessServerBuilder.forName(LEADER.address()).directExecutor().build().start());
+    Future<?> answer = WaitingGrpc.newFutureStub(followerOfTheFirstRelease())
+        .explainTasks(ExplainTasksRequest.getDefaultInstance());
+    environment.runDue();
+    assertThat(answer.exceptionNow()).hasMessageStartingWith("UNIMPLEMENTED: the leader m1 (ffbda47) cannot do that");
+  }
+
   @Test
   void controlSocketCallIsForwardedToTheLeader() throws Exception {
     serve("leader:4242", leaderStore.store(), listening());

@@ -8,6 +8,7 @@ import io.swarmd.dispatcher.stream.StreamHandle;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.model.release.Release;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
@@ -95,7 +96,10 @@ public final class NetworkFeed {
     if (ended) {
       outlet.complete();
     } else if (!handle.isCancelled()) {
-      NodeStream stream = new NodeStream(nodeId, outlet, latest(), limits, environment, loop);
+      // A node that was upgraded has started again. It knows no version then, so the state here has its new description.
+      boolean older = store.view().get(Table.NODE, nodeId).filter(node -> Release.THIRD.isUnknownTo(node.getDescription()))
+          .isPresent();
+      NodeStream stream = new NodeStream(nodeId, older, outlet, latest(), limits, environment, loop);
       Optional.ofNullable(streams.put(nodeId, stream)).ifPresent(NodeStream::end);
       handle.bind(stream::flush, () -> {
         streams.remove(nodeId, stream);

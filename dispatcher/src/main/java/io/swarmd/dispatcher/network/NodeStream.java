@@ -24,6 +24,7 @@ final class NodeStream {
   private final TopicUpdater topicUpdater;
   private final NetworkLimits limits;
   private final SendSchedule pace;
+  private final boolean ignoresHostAddresses;
   private Set<Topic> followed = Set.of();
   /** The last change that was sent or is in {@link #unsent}. */
   private long number;
@@ -35,8 +36,10 @@ final class NodeStream {
   private boolean behind = true;
   private boolean urgent;
 
-  NodeStream(String nodeId, Outlet<NetworksMessage> outlet, TopicUpdater topicUpdater, NetworkLimits limits,
-      Environment environment, EventLoop loop) {
+  /** @param ignoresHostAddresses whether the node's release would open a port on all addresses, whatever its service says */
+  NodeStream(String nodeId, boolean ignoresHostAddresses, Outlet<NetworksMessage> outlet, TopicUpdater topicUpdater,
+      NetworkLimits limits, Environment environment, EventLoop loop) {
+    this.ignoresHostAddresses = ignoresHostAddresses;
     this.nodeId = nodeId;
     this.outlet = outlet;
     this.topicUpdater = topicUpdater;
@@ -89,6 +92,10 @@ final class NodeStream {
     Set<Topic> topics = topicUpdater.topics().of(nodeId);
     complete |= !followed.stream().allMatch(topic -> topic.remembers(number));
     unsent = TopicDiff.changes(complete ? Set.of() : followed, number, topics);
+    if (ignoresHostAddresses) {
+      unsent = unsent.stream().map(change -> change.getPort().getHostAddressesCount() > 0 ? Removals.of(change) : change)
+          .toList();
+    }
     follow(topics);
     number = topicUpdater.topics().number();
     version = topicUpdater.version();

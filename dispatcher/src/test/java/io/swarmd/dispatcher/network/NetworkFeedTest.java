@@ -106,6 +106,24 @@ class NetworkFeedTest {
     assertThat(changes(outlet.take())).contains(Removals.endpoint("net", "b1"));
   }
 
+  @Test
+  void aReleaseThatWouldOpenAPortToAllDoesNotGetIt() {
+    Node.Builder old = node("a", NodeStatus.State.READY).toBuilder();
+    old.getDescriptionBuilder().setCanManage(true);
+    Service.Builder admin = service("admin", List.of("net"), 8080).toBuilder();
+    store.commit(old.build(), admin.build());
+    RecordingOutlet<NetworksMessage> outlet = quiet("a");
+
+    admin.getSpecBuilder().getAnnotationsBuilder().putLabels("swarmd.host-ip", "127.0.0.1");
+    store.commit(admin.build());
+    environment.runFor(Duration.ofSeconds(1));
+    assertThat(changes(outlet.take())).containsExactly(Removals.port(PortConfig.Protocol.TCP, 8080));
+
+    old.getDescriptionBuilder().setKnowsTeams(true);
+    store.commit(old.build());
+    assertThat(changes(watch("a", 0).take())).anyMatch(change -> change.getPort().getHostAddressesList().contains("127.0.0.1"));
+  }
+
   private static Service web(long serving, long next) {
     return service("web", List.of("net"), 8080).toBuilder()
         .setRollout(Rollout.newBuilder().setServingSet(serving).setNextSet(next)).build();

@@ -4,10 +4,10 @@ import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.dockerapi.http.UnixRequest;
+import io.swarmd.model.release.Release;
+import io.swarmd.testtools.Released;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -45,10 +45,7 @@ class OtherSitesTest {
   @Test
   @Tag("engine-61")
   void requestsOfOtherSitesAreRefused() throws IOException {
-    List<String> calls;
-    try (InputStream released = OtherSitesTest.class.getResourceAsStream("/released/routes.txt")) {
-      calls = new String(released.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-    }
+    List<String> calls = Release.released().stream().flatMap(release -> Released.lines(release, "routes").stream()).toList();
     assertThat(calls).contains("POST /swarm/leave");
     for (String call : calls) {
       assertThat(ask(call, "Sec-Fetch-Site: cross-site")).as(call).startsWith(REFUSED);

@@ -4,28 +4,29 @@ import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.dockerapi.swarm.NodeLife.State;
+import io.swarmd.model.release.Release;
+import io.swarmd.testtools.Released;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** All routes of the first release still exist, for Docker's clients and other programs. */
+/** All routes of each release still exist, for Docker's clients and other programs. */
 @Timeout(TEST_SECONDS)
 @Tag("longer")
 class ReleasedRoutesTest {
 
   private static final String UNKNOWN = "page not found";
 
-  @Test
-  @Tag("longer")
-  void everyRouteOfTheFirstReleaseIsThere() throws IOException {
-    try (PopulatedCluster cluster = new PopulatedCluster(0);
-        InputStream released = ReleasedRoutesTest.class.getResourceAsStream("/released/routes.txt")) {
+  @ParameterizedTest
+  @MethodSource(Released.EACH)
+  void everyRouteIsThere(Release release) throws IOException {
+    try (PopulatedCluster cluster = new PopulatedCluster(0)) {
       cluster.life.state = State.INACTIVE;
-      List<String> routes = new String(released.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+      List<String> routes = Released.lines(release, "routes");
       assertThat(cluster.ask("GET /no/such/route")).contains(UNKNOWN);
       for (String route : routes) {
         assertThat(cluster.ask(route)).as(route).startsWith("HTTP/1.1 ").doesNotContain(UNKNOWN);

@@ -13,6 +13,7 @@ import io.swarmd.dockerapi.local.LocalEngine;
 import io.swarmd.dockerapi.swarm.NodeLife;
 import io.swarmd.dockerapi.system.Program;
 import io.swarmd.embed.start.TemporaryDirectory;
+import io.swarmd.model.release.ProgramVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -54,8 +55,7 @@ public final class DockerAccess implements AutoCloseable {
   }
 
   private static Program program(Path directory) {
-    String version = DockerAccess.class.getPackage().getImplementationVersion();
-    return new Program(version != null ? version : "development", "swarm", System.getProperty("os.arch"),
+    return new Program(ProgramVersion.TEXT, "swarm", System.getProperty("os.arch"),
         System.getProperty("os.version"), System.getProperty("os.name"), Runtime.getRuntime().availableProcessors(),
         Runtime.getRuntime().maxMemory(), directory.toString());
   }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.Timestamp;
+import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
@@ -113,6 +114,26 @@ class PageInBrowserTest {
     shows("All is well: 22 tasks run");
     manager.put(TestObjects.down(TestObjects.node("w2", NodeRole.WORKER)));
     shows("w2 has been down for 3 min");
+  }
+
+  @Test
+  void aHalfDoneUpgradeNeedsALook() throws IOException {
+    manager.put(running("m1", NodeRole.MANAGER, "0.1.20270105.080000"), running("m2", NodeRole.MANAGER, ""),
+        running("w1", NodeRole.WORKER, "0.1.20261230.235959"));
+    open("");
+    shows("m2, w1 still run 0.1.20261230.235959 or f56c90f0: the upgrade to 0.1.20270105.080000 is half done; new features wait");
+    browser.picture(PICTURES.resolve("upgrade.png"), true);
+    manager.put(running("m2", NodeRole.MANAGER, "0.1.20270105.080000"), running("w1", NodeRole.WORKER, "0.1.20270105.080000"));
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(browser.text()).doesNotContain("half done", "0.1.2027"));
+    open("#/node/w1");
+    shows("Version of swarmd", "0.1.20270105.080000");
+  }
+
+  /** @param version empty for the last release that reports none */
+  private static Node running(String name, NodeRole role, String version) {
+    Node.Builder node = TestObjects.node(name, role).toBuilder();
+    node.getDescriptionBuilder().setCanManage(true).setKnowsTeams(true).setVersion(version).setRelease(version.isEmpty() ? 0 : 4);
+    return node.build();
   }
 
   @Test

@@ -9,10 +9,12 @@ import io.swarmd.agent.engine.Folder;
 import io.swarmd.agent.engine.Lan;
 import io.swarmd.agent.engine.Machine;
 import io.swarmd.agent.program.BuiltProgram;
-import io.swarmd.agent.program.FirstRelease;
+import io.swarmd.agent.program.ReleasedBuild;
 import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.model.release.Release;
+import io.swarmd.testtools.Released;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -25,11 +27,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades a swarm from the first release to the current version node by node, as described in docs/upgrade.md. A Docker Engine
+ * Upgrades a swarm from each release to the current version node by node, as described in docs/upgrade.md. A Docker Engine
  * is among its workers. No task ends because of that, and meanwhile nodes of both versions join and work together.
  */
 @Tag("soak")
@@ -40,7 +43,6 @@ class UpgradeSoakTest {
   private static final int PORT = 8080;
 
   private final List<Swarmd> nodes = new ArrayList<>();
-  private BuiltProgram released;
   private Folder folder;
   private Lan lan;
   private Machine client;
@@ -48,7 +50,6 @@ class UpgradeSoakTest {
   @BeforeEach
   void plugIn() throws IOException {
     Machine.needPrograms();
-    released = FirstRelease.get().program("swarmd");
     folder = Folder.create();
     lan = new Lan(folder.path());
     client = lan.machine("client");
@@ -110,8 +111,10 @@ class UpgradeSoakTest {
     return name.equals(leader) ? 1 : name.startsWith("m") ? 0 : 2;
   }
 
-  @Test
-  void tasksKeepRunningDuringTheUpgrade() {
+  @ParameterizedTest
+  @MethodSource(Released.EACH)
+  void tasksKeepRunningDuringTheUpgrade(Release release) throws IOException, InterruptedException {
+    BuiltProgram released = ReleasedBuild.program(release, "swarmd");
     Swarmd first = node(released, "m1", "--autolock");
     swarm().awaitReady("m1");
     String manager = swarm().tokens().getManager();
@@ -149,7 +152,7 @@ class UpgradeSoakTest {
             create(each, "by-" + each.machine().name() + "-after-" + node.machine().name(), 1, "--image", "host", "--args",
                 "sleep,10000", "--constraint", "node.hostname!=e1"));
         if (nodes.size() == 5) {
-          // Most managers still run the first release.
+          // Most managers still run the older release.
           join(new BuiltProgram("swarmd"), "w3", nodes.get(1), worker);
           join(released, "w4", node, worker);
         }

@@ -62,6 +62,11 @@ public record AskedCount(ServiceSpec spec, long count, Optional<ScalingStatus> s
     return new AskedCount(withCount(spec, asked), count, Optional.of(status.build()), warning);
   }
 
+  /** While some manager does not know scaling by load, the count is left to clients and helpers. */
+  public static AskedCount unscaled(ServiceSpec spec) {
+    return asItIs(spec, Optional.empty());
+  }
+
   private static AskedCount asItIs(ServiceSpec spec, Optional<ScalingStatus> status) {
     return new AskedCount(spec, spec.getReplicated().getReplicas(), status, "");
   }

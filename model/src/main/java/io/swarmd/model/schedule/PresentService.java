@@ -1,5 +1,6 @@
 package io.swarmd.model.schedule;
 
+import io.swarmd.api.Annotations;
 import io.swarmd.api.GlobalJob;
 import io.swarmd.api.JobStatus;
 import io.swarmd.api.Placement;
@@ -42,9 +43,20 @@ public final class PresentService {
     return ServiceOption.STOPPED.isOn(spec);
   }
 
-  /** Whether the service runs by its schedule alone, and managers start it. */
+  /**
+   * Whether the service runs by its schedule alone, and managers start it. The labels of swarm-cronjob count only once the
+   * service has a record of runs, which it does not get while some manager ignores these labels.
+   */
   public static boolean isScheduled(Service service) {
-    return Schedule.isSet(service.getSpec().getAnnotations()) && !service.getScheduledRuns().getLeftToHelper();
+    Annotations labels = service.getSpec().getAnnotations();
+    return Schedule.isOfHelper(labels) ? service.hasScheduledRuns() && !service.getScheduledRuns().getLeftToHelper()
+        : Schedule.isSet(labels) && !service.getScheduledRuns().getLeftToHelper();
+  }
+
+  /** Gives a service with the labels of swarm-cronjob an empty record of runs, so that no task starts before its time. */
+  public static Service.Builder withRuns(Service.Builder service) {
+    return Schedule.isOfHelper(service.getSpec().getAnnotations())
+        ? service.setScheduledRuns(service.getScheduledRuns()) : service;
   }
 
   private static Service resting(Service service) {

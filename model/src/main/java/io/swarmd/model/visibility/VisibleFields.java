@@ -68,7 +68,7 @@ public final class VisibleFields {
       NetworkSpec network
       Node id
       NodeCSIInfo plugin_name node_id
-      NodeDescription hostname csi_controllers
+      NodeDescription hostname csi_controllers version
       NodeStatus message addr
       Placement constraints
       Platform architecture os

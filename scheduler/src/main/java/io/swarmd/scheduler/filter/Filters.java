@@ -94,6 +94,7 @@ public final class Filters {
         BuiltImageFilter.of(task),
         BlueGreenFilter.of(task),
         CopyFilter.of(task),
+        ReleaseFilter.of(task),
         ofVolumes,
         SettingFilter.of(task)).<Filter>flatMap(Optional::stream).toList(), ofVolumes.isPresent() ? volumes::position : () -> 0);
   }

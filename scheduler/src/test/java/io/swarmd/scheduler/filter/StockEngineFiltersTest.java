@@ -3,6 +3,7 @@ package io.swarmd.scheduler.filter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.Node;
+import io.swarmd.api.NodeStatus;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.Task;
 import io.swarmd.model.node.NetworkCarrier;
@@ -10,9 +11,12 @@ import io.swarmd.scheduler.filter.Filters.BuiltImageFilter;
 import io.swarmd.scheduler.filter.Filters.HostAddressFilter;
 import io.swarmd.scheduler.host.Host;
 import io.swarmd.scheduler.host.Hosts;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** What keeps tasks off Docker Engines without swarmd. */
+/** What keeps tasks off Docker Engines without swarmd, and off older releases. */
 class StockEngineFiltersTest {
 
   private static Host host(boolean swarmd) {
@@ -49,6 +53,29 @@ class StockEngineFiltersTest {
     assertThat(filter.passes(host(true))).isTrue();
     assertThat(filter.passes(host(false))).isFalse();
     assertThat(filter.asksFor() + ": " + filter.explain(2)).isEqualTo("swarmd for blue-green updates: no swarmd on 2 nodes");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"swarmd.host-ip, 127.0.0.1", "swarmd.update, blue-green", "swarmd.canary.errors, 80/metrics bad all",
+      "swarmd.privileged, true"})
+  void noTaskGoesToAReleaseThatIgnoresItsLabel(String label, String value) {
+    Task.Builder task = Task.newBuilder();
+    task.getServiceAnnotationsBuilder().putLabels(label, value).putLabels("swarmd.canary", "1");
+    Node.Builder node = Node.newBuilder().setId("n");
+    node.getStatusBuilder().setState(NodeStatus.State.READY);
+    node.getDescriptionBuilder().setCanManage(true).getEngineBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "process");
+    Hosts hosts = new Hosts();
+    hosts.describe(node.build());
+    Host old = hosts.all().iterator().next();
+    Filters filters = Filters.of(task.build());
+    assertThat(filters.noSuitableNode(Map.of(filters.reason(filters.firstFailed(old), old), 1)))
+        .isEqualTo("a newer swarmd for label " + label + ": no suitable node (swarmd too old on 1 node)");
+
+    task.getServiceAnnotationsBuilder().removeLabels(label);
+    assertThat(Filters.of(task.build()).firstFailed(old)).as("managers alone follow the other label").isNegative();
+    node.getDescriptionBuilder().setKnowsTeams(true);
+    hosts.describe(node.build());
+    assertThat(filters.firstFailed(hosts.all().iterator().next())).isNegative();
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.swarmd.store.StoreException.Reason;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.release.UpgradeGate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -50,9 +51,11 @@ public final class StateTransaction implements Transaction {
     }
     KindRules.checkCreate(state, object);
     requireFreeName(table, object);
-    T stamped = table.withMeta(object, created);
+    UpgradeGate.Checked<T> checked = UpgradeGate.check(state, table, table.defaultInstance(), object);
+    T stamped = table.withMeta(checked.object(), created);
     put(table, stamped);
     changes.add(new Change.Created<>(table, stamped));
+    checked.firstUse().ifPresent(need -> UpgradeGate.record(this, need));
     return stamped;
   }
 
@@ -65,9 +68,11 @@ public final class StateTransaction implements Transaction {
     KindRules.checkUpdate(object);
     requireFreeName(table, object);
     Meta meta = created.toBuilder().setCreatedAt(table.meta(old).getCreatedAt()).build();
-    T stamped = table.withMeta(object, meta);
+    UpgradeGate.Checked<T> checked = UpgradeGate.check(state, table, old, object);
+    T stamped = table.withMeta(checked.object(), meta);
     put(table, stamped);
     changes.add(new Change.Updated<>(table, stamped, old));
+    checked.firstUse().ifPresent(need -> UpgradeGate.record(this, need));
     return stamped;
   }
 

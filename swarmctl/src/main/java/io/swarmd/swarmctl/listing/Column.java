@@ -3,6 +3,7 @@ package io.swarmd.swarmctl.listing;
 import com.google.protobuf.Timestamp;
 import io.swarmd.swarmctl.text.Times;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -16,7 +17,14 @@ record Column<R>(String title, Shown shown, boolean state, Function<R, String> t
     Optional<Function<R, Timestamp>> since) {
 
   /** In which tables the column appears; templates can use all columns. */
-  enum Shown { ALWAYS, WIDE, BY_NAME }
+  enum Shown { ALWAYS, WIDE, WIDE_OR_DIFFERING, BY_NAME }
+
+  boolean isInTable(boolean wide, List<R> rows) {
+    if (shown == Shown.WIDE_OR_DIFFERING) {
+      return wide || rows.stream().map(text).filter(value -> !value.isEmpty()).distinct().count() > 1;
+    }
+    return shown == Shown.ALWAYS || wide && shown == Shown.WIDE;
+  }
 
   String field() {
     return title.replace(" ", "");

@@ -77,6 +77,11 @@ public final class Listing<R> {
     return new Listing<>(padding, id, json, Shown.WIDE, columns);
   }
 
+  /** The next columns appear in wide tables, and in others while rows have different values. An empty one does not count. */
+  public Listing<R> wideOrDiffering() {
+    return new Listing<>(padding, id, json, Shown.WIDE_OR_DIFFERING, columns);
+  }
+
   /** The next columns appear in no table, only in templates. */
   public Listing<R> byName() {
     return new Listing<>(padding, id, json, Shown.BY_NAME, columns);
@@ -225,9 +230,8 @@ public final class Listing<R> {
 
     static <R> Writer<R> table(Invocation in, Listing<R> listing, boolean wide) {
       boolean colors = in.colors();
-      List<Column<R>> columns = listing.columns().stream()
-          .filter(column -> column.shown() == Shown.ALWAYS || wide && column.shown() == Shown.WIDE).toList();
       return rows -> {
+        List<Column<R>> columns = listing.columns().stream().filter(column -> column.isInTable(wide, rows)).toList();
         Instant now = in.now();
         Columns table = Columns.table(listing.padding(), columns.stream().map(Column::title).toArray(String[]::new))
             .painted(column -> colors && columns.get(column).state());

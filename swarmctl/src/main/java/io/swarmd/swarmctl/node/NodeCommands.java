@@ -21,6 +21,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.v1.NodeCapacity;
 import io.swarmd.model.container.NodeDevices;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
@@ -110,6 +111,8 @@ public final class NodeCommands {
         .column("Engine Version", node -> node.getDescription().getEngine().getEngineVersion())
         .column("Address", node -> node.getStatus().getAddr())
         .column("Labels", node -> Pairs.line(node.getSpec().getAnnotations().getLabelsMap()))
+        .wideOrDiffering()
+        .column("Version", node -> Release.versionOf(node.getDescription()))
         .byName()
         .column("Hostname", node -> node.getDescription().getHostname())
         .column("Role", node -> node.getRole().name());
@@ -307,6 +310,7 @@ public final class NodeCommands {
       }
       details.optional("Storage Drivers",
           description.getCsiInfoList().stream().map(NodeCSIInfo::getPluginName).collect(Collectors.joining(", ")));
+      details.optional("Version", Release.versionOf(description));
       details.optional("Engine Version", description.getEngine().getEngineVersion());
       Map<String, String> labels = new TreeMap<>(description.getEngine().getLabelsMap());
       labels.keySet().removeIf(NodeDevices::isLabel);

@@ -219,6 +219,7 @@ public final class ServiceCommands {
 
     private static void run(Invocation in) {
       ServiceSpec spec = in.arguments().isEmpty() ? likeTheOriginal(in) : likeDocker(in);
+      LeaderRelease.check(in, spec);
       CreateServiceResponse answer = in.control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build());
       Service service = answer.getService();
       in.out().println(service.getId());
@@ -351,6 +352,7 @@ public final class ServiceCommands {
     }
 
     private static Service send(Invocation in, Service stored, ServiceSpec spec, Rollback rollback) {
+      LeaderRelease.check(in, stored, spec);
       return send(in, request(stored, spec).setRollback(rollback));
     }
 

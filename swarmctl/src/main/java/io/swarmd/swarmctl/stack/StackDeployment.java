@@ -49,6 +49,7 @@ import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.registry.DockerLogins;
 import io.swarmd.swarmctl.registry.Registry;
+import io.swarmd.swarmctl.service.LeaderRelease;
 import io.swarmd.swarmctl.service.ServiceCommands.ManagerWarnings;
 import io.swarmd.swarmctl.service.progress.Progress;
 import java.nio.file.Path;
@@ -380,6 +381,7 @@ final class StackDeployment {
   private Service put(ServiceSpec spec) {
     String name = spec.getAnnotations().getName();
     Service stored = services.get(name);
+    LeaderRelease.check(in, services.getOrDefault(name, Service.getDefaultInstance()), spec);
     if (stored == null) {
       say("Creating service " + name);
       CreateServiceResponse created = in.control().createService(

@@ -20,6 +20,7 @@ import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.AuditNote;
+import io.swarmd.store.release.UpgradeGate;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -73,7 +74,8 @@ final class Entries {
   private static <T extends Message> boolean isBookkeeping(Change<T> change) {
     return switch (change.object()) {
       case Resource resource -> resource.getKind().startsWith("swarmd.") && !resource.getId().equals(Policy.ID);
-      case Extension extension -> extension.getAnnotations().getName().startsWith("swarmd.");
+      case Extension extension -> extension.getAnnotations().getName().startsWith("swarmd.")
+          || extension.getId().equals(UpgradeGate.RECORD);
       default -> change.table().isFormer(change.object());
     };
   }

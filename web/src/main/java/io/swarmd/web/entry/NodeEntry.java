@@ -6,6 +6,7 @@ import io.swarmd.api.Resources;
 import io.swarmd.model.container.NodeDevices;
 import io.swarmd.model.container.TaskGpus;
 import io.swarmd.model.node.DiskLabels;
+import io.swarmd.model.release.Release;
 
 /** A node as JSON. */
 public final class NodeEntry {
@@ -29,6 +30,8 @@ public final class NodeEntry {
         .text("os", description.getPlatform().getOs())
         .text("architecture", description.getPlatform().getArchitecture())
         .text("engine", description.getEngine().getEngineVersion())
+        .text("version", Release.versionOf(description))
+        .number("release", Release.of(description).map(Release::number).orElse(0))
         .number("cpus", all.getNanoCpus())
         .number("memory", all.getMemoryBytes())
         .number("reservedCpus", nanoCpus)

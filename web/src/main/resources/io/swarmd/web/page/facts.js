@@ -26,6 +26,13 @@ export function isDown(node) {
   return !node || node.state === 'down';
 }
 
+/** Returns the versions of swarmd that the nodes run, the newest first. */
+export function versions(nodes) {
+  const releases = new Map(nodes.filter(node => node.version).map(node => [node.version, node.release]));
+  return [...releases.keys()].sort((one, other) =>
+    releases.get(other) - releases.get(one) || other.localeCompare(one, 'en', {numeric: true}));
+}
+
 export function runs(task) {
   return task.state === 'running' && !task.ends && !isDown(swarm.nodes.get(task.node));
 }
@@ -112,6 +119,7 @@ export function find() {
     }
   }
   facts.nodes = [...swarm.nodes.values()].sort(byName);
+  facts.mixedVersions = versions(facts.nodes).length > 1;
   facts.services = [...swarm.services.values()].sort(byName);
   facts.colors = assign(facts.services);
   facts.standing = new Map(facts.services.map(service => [service.id, standing(service, tasksOf(service.id))]));

@@ -54,6 +54,7 @@ export function node(id) {
         ['GPUs', gpus(node, all)], ['Devices', node.devices?.join(', ')],
         ['Free disk space', node.diskFull ?? (node.diskFree && `${node.diskFree} or more`)], ['Platform', platform(node)],
         ['Address', node.address], ['Host name', node.host !== node.name && node.host], ['Docker Engine', node.engine],
+        ['Version of swarmd', node.version],
         ['Labels', Object.entries(node.labels ?? {}).map(label => label.join('=')).join(', ')],
         ['Message', node.message], ['Joined', moment(node.made)], ['Id', node.id]];
       if (shown !== String(pairs)) {

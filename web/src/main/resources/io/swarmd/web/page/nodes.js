@@ -90,7 +90,7 @@ function update(box, node, {roomy, width, chosen}) {
   set(box, 'data-state', isDown(node) ? 'down' : node.state !== 'ready' || AVAILABILITY[node.availability] ? 'off' : 'ready');
   fill(parts.cpus, node.reservedCpus, node.cpus);
   fill(parts.memory, node.reservedMemory, node.memory);
-  write(parts.platform, roomy ? platform(node) : '');
+  write(parts.platform, [roomy && platform(node), facts.mixedVersions && node.version].filter(part => part).join(', '));
   write(parts.room, roomy ? `${reserved.cpus} CPUs, ${reserved.memory} reserved` : '');
   const use = usage.nodes[node.id];
   const used = use ? `${percent(use.cpus)} CPU, ${size(use.memory)} used` : '';

@@ -1,12 +1,13 @@
 // Problems, the worst first. Temporary states of a healthy swarm are not included.
 
-import {facts, isDown, nodeName, tasksOf, tasksOn} from './facts.js';
+import {facts, isDown, nodeName, tasksOf, tasksOn, versions} from './facts.js';
 import {fact, swarm} from './swarm.js';
 import {ago, count} from './words.js';
 
 /** How long a task may take to start before it counts as a problem. */
 const PATIENCE_SECONDS = 30;
 const RECENT_SECONDS = 600;
+const MOST_NAMED = 5;
 
 function ofManagers() {
   const unreachable = (fact('managers').unreachable ?? []).filter(id => swarm.nodes.has(id));
@@ -20,6 +21,22 @@ function ofManagers() {
     what: unreachable.map(nodeName).join(', '),
     text: `${unreachable.length === 1 ? 'manager is' : 'managers are'} not reached by the leader; `
       + (spare > 0 ? `${count(spare, 'more', 'more')} may fail` : 'no other manager may fail'),
+  }];
+}
+
+/** Names the nodes that an upgrade has not reached yet, managers first. */
+function ofUpgrade() {
+  const [newest] = versions(facts.nodes);
+  const older = facts.nodes.filter(node => node.version && node.version !== newest)
+    .sort((one, other) => Number(other.role === 'manager') - Number(one.role === 'manager'));
+  if (older.length === 0) {
+    return [];
+  }
+  const more = older.length > MOST_NAMED ? ` and ${older.length - MOST_NAMED} more` : '';
+  return [{
+    id: 'upgrade', href: `#/node/${older[0].id}`, what: older.slice(0, MOST_NAMED).map(node => node.name).join(', ') + more,
+    text: `still ${older.length === 1 ? 'runs' : 'run'} ${versions(older).join(' or ')}: the upgrade to ${newest} is half done`
+      + (older[0].role === 'manager' ? '; new features wait for the last manager' : ''),
   }];
 }
 
@@ -91,7 +108,7 @@ function ofVolume(volume) {
 
 /** Returns all problems: the name of the object, a text that follows it, and a link. */
 export function troubles() {
-  const all = [...ofManagers(), ...facts.nodes.map(ofNode), ...facts.services.map(ofService),
+  const all = [...ofManagers(), ...ofUpgrade(), ...facts.nodes.map(ofNode), ...facts.services.map(ofService),
     ...[...swarm.volumes.values()].map(ofVolume)].filter(one => one);
   return all.sort((one, other) => Number(Boolean(other.grave)) - Number(Boolean(one.grave)));
 }

@@ -10,31 +10,30 @@ import io.swarmd.api.Annotations;
 import io.swarmd.api.CreateConfigRequest;
 import io.swarmd.api.ListServicesRequest;
 import io.swarmd.identity.lock.LockedException;
+import io.swarmd.model.release.Release;
 import io.swarmd.swarmd.dump.Dump;
+import io.swarmd.testtools.Released;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
-/**
- * The data of a manager of the first release, and its backup, still work. They were created with that release's program, by
- * {@code released/make}.
- */
+/** The data of a manager of each release, and its backup, still work. {@code bin/record-release} made them with its program. */
 @Tag("longer")
-class FirstReleaseDataTest {
+class ReleasedDataTest {
 
   @TempDir
   private Path base;
@@ -50,11 +49,14 @@ class FirstReleaseDataTest {
     swarm.close();
   }
 
+  static Stream<Arguments> states() {
+    return Release.released().stream().flatMap(release -> Stream.of("plain", "locked").map(name -> Arguments.of(release, name)));
+  }
+
   /** Unpacks the stopped manager m1 and the files beside it. */
-  private void unpack(String name) throws Exception {
-    URL packed = FirstReleaseDataTest.class.getResource("/released/" + name + ".tgz");
-    Process tar = new ProcessBuilder("tar", "-xzf", Path.of(packed.toURI()).toString(), "-C", base.toString())
-        .inheritIO().start();
+  private void unpack(Release release, String name) throws Exception {
+    Path packed = Files.write(base.resolve("packed"), Released.bytes(release, name + ".tgz"));
+    Process tar = new ProcessBuilder("tar", "-xzf", packed.toString(), "-C", base.toString()).inheritIO().start();
     assertThat(tar.waitFor()).isZero();
   }
 
@@ -84,15 +86,16 @@ class FirstReleaseDataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"plain", "locked"})
-  void everyObjectIsReadAsItWas(String name) throws Exception {
-    unpack(name);
+  @MethodSource("states")
+  void everyObjectIsReadAsItWas(Release release, String name) throws Exception {
+    unpack(release, name);
     assertThat(objects("m1")).isEqualTo(Files.readAllLines(base.resolve("objects")));
   }
 
-  @Test
-  void aLockedManagerGoesOnWithItsKey() throws Exception {
-    unpack("locked");
+  @ParameterizedTest
+  @MethodSource(Released.EACH)
+  void aLockedManagerGoesOnWithItsKey(Release release) throws Exception {
+    unpack(release, "locked");
     assertThatThrownBy(() -> swarm.start("m1")).isInstanceOf(LockedException.class);
     swarm.start("m1", unlocking().toArray(String[]::new));
     awaitServices("m1");
@@ -103,9 +106,9 @@ class FirstReleaseDataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"plain", "locked"})
-  void aBackupBeginsACluster(String name) throws Exception {
-    unpack(name);
+  @MethodSource("states")
+  void aBackupBeginsACluster(Release release, String name) throws Exception {
+    unpack(release, name);
     swarm.start("restored", "--restore", base.resolve("backup").toString(), "--restore-key", text("restore-key"));
     awaitServices("restored");
     swarm.stop("restored");

@@ -1,0 +1,19 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.swarmd</groupId>
+    <artifactId>swarmd-bom</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../..</relativePath>
+  </parent>
+  <artifactId>takeover</artifactId>
+  <packaging>pom</packaging>
+  <description>A released artifact id. Its classes are in raft-store now.</description>
+
+  <distributionManagement>
+    <relocation>
+      <artifactId>raft-store</artifactId>
+    </relocation>
+  </distributionManagement>
+</project>

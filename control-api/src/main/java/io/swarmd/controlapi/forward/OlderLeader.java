@@ -1,0 +1,112 @@
+package io.swarmd.controlapi.forward;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.swarmd.api.CreateNetworkRequest;
+import io.swarmd.api.CreateSecretRequest;
+import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.CreateVolumeRequest;
+import io.swarmd.api.Network;
+import io.swarmd.api.Node;
+import io.swarmd.api.Secret;
+import io.swarmd.api.Service;
+import io.swarmd.api.UpdateConfigRequest;
+import io.swarmd.api.UpdateSecretRequest;
+import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.Volume;
+import io.swarmd.model.release.Need;
+import io.swarmd.model.release.Release;
+import io.swarmd.store.Store;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.group.ManagerGroup.Member;
+import io.swarmd.store.release.UpgradeGate;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Guards calls that a follower forwards to a leader of an older release. That leader accepts labels and fields that it does not
+ * know, and ignores them. So the follower refuses them in its place.
+ */
+record OlderLeader(Store store, Node node) {
+
+  /** Empty unless the leader is older than this manager. */
+  static Optional<OlderLeader> of(Store store, Member leader) {
+    return store.view().get(Table.NODE, leader.nodeId()).filter(node -> Release.CURRENT.isUnknownTo(node.getDescription()))
+        .map(node -> new OlderLeader(store, node));
+  }
+
+  /** @param relay forwards the call that it is given */
+  <Q, R> ServerCall.Listener<Q> guard(ServerCall<Q, R> call, Function<ServerCall<Q, R>, ServerCall.Listener<Q>> relay) {
+    ServerCall<Q, R> naming = new SimpleForwardingServerCall<>(call) {
+      @Override
+      public void close(Status status, Metadata trailers) {
+        super.close(explained(status), trailers);
+      }
+    };
+    return new SimpleForwardingServerCallListener<>(relay.apply(naming)) {
+      private boolean refused;
+
+      @Override
+      public void onMessage(Q request) {
+        Optional<String> refusal = refusal(request);
+        refused = refusal.isPresent();
+        refusal.ifPresentOrElse(why -> call.close(Status.FAILED_PRECONDITION.withDescription(why), new Metadata()),
+            () -> super.onMessage(request));
+      }
+
+      @Override
+      public void onHalfClose() {
+        if (!refused) {
+          super.onHalfClose();
+        }
+      }
+    };
+  }
+
+  /** The caller would take gRPC's own text for one about the manager that it has asked. */
+  private Status explained(Status status) {
+    return status.getCode() == Status.Code.UNIMPLEMENTED && String.valueOf(status.getDescription()).startsWith("Method not found")
+        ? status.withDescription("the leader " + Release.nameWithVersion(node) + " cannot do that: it runs an earlier release "
+            + "of swarmd; upgrade all managers first") : status;
+  }
+
+  private Optional<String> refusal(Object request) {
+    StoreView view = store.view();
+    return needOf(request, view).filter(need -> need.release().isUnknownTo(node.getDescription()))
+        .flatMap(need -> UpgradeGate.refusal(view, need));
+  }
+
+  private static Optional<Need> needOf(Object request, StoreView view) {
+    return switch (request) {
+      case CreateServiceRequest create -> created(Service.newBuilder().setSpec(create.getSpec()), view);
+      case CreateNetworkRequest create -> created(Network.newBuilder().setSpec(create.getSpec()), view);
+      case CreateSecretRequest create -> created(Secret.newBuilder().setSpec(create.getSpec()), view);
+      case CreateVolumeRequest create -> created(Volume.newBuilder().setSpec(create.getSpec()), view);
+      case UpdateServiceRequest update when update.getRollbackTo() != 0 ->
+          Optional.of(new Need(Release.THIRD, "a rollback to a numbered version"));
+      case UpdateServiceRequest update ->
+          Need.ofLabels(view.get(Table.SERVICE, update.getServiceId()).orElse(Service.getDefaultInstance()), update.getSpec());
+      case UpdateSecretRequest update -> view.get(Table.SECRET, update.getSecretId()).flatMap(stored ->
+          newData(stored.getSpec().getData(), update.getSpec().getData(), "secret " + Table.SECRET.objectName(stored))
+              .or(() -> UpgradeGate.needOf(view, stored, Secret.newBuilder().setSpec(update.getSpec()).build())));
+      case UpdateConfigRequest update -> view.get(Table.CONFIG, update.getConfigId()).flatMap(stored ->
+          newData(stored.getSpec().getData(), update.getSpec().getData(), "config " + Table.CONFIG.objectName(stored)));
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<Need> created(Message.Builder object, StoreView view) {
+    return UpgradeGate.needOf(view, object.getDefaultInstanceForType(), object.build());
+  }
+
+  private static Optional<Need> newData(ByteString stored, ByteString asked, String object) {
+    return asked.isEmpty() || asked.equals(stored) ? Optional.empty()
+        : Optional.of(new Need(Release.THIRD, "new data for " + object));
+  }
+}

@@ -1,0 +1,106 @@
+package io.swarmd.interop.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.agent.engine.Output;
+import io.swarmd.interop.Swarm;
+import io.swarmd.model.release.Release;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Asks for everything that the first release does not have. A release that adds a feature adds it here. */
+final class NewFeatures {
+
+  private static final String TASK = " --image host --args sleep,10000 --stop-grace-period 1s";
+
+  /** @param command of swarmctl, in which ROUND stands for a number, and FOLDER for a folder */
+  private record Feature(Release since, String command) {}
+
+  /** Managers of every release accept these. Some make a leader of today write fields that older ones lack. */
+  private static final List<String> ALWAYS = List.of(
+      "config create settingROUND --file FOLDER/old",
+      "secret create wordROUND --file FOLDER/old",
+      "service create --name usedROUND --config settingROUND --secret wordROUND" + TASK,
+      "service update usedROUND --env A=B",
+      "service create --name failsROUND --image host --args false --restart-max-attempts 2 --restart-delay 100ms",
+      "service create --name undoneROUND --update-order start-first --update-on-failure rollback" + TASK,
+      "service create --name cronjobROUND --replicas 0 --label swarm.cronjob.enable=true --label swarm.cronjob.schedule=@daily"
+          + TASK,
+      "service create --name helpedROUND --label swarm.autoscaler=true --label swarm.autoscaler.maximum=2"
+          + " --label ofelia.enabled=true --label ofelia.job-exec.a.schedule=@daily --label ofelia.job-exec.a.command=true"
+          + TASK,
+      "service update undoneROUND --args /no/such/program");
+
+  private static final List<Feature> NEW = Stream.of(
+      "service create --name nightlyROUND --mode replicated-job --schedule @daily --image host --args true",
+      "service run nightlyROUND",
+      "service create --name scaledROUND --scale-cpu 70 --scale-max 2" + TASK,
+      "service create --name stickyROUND --label swarmd.sticky=move --label swarmd.depends-on=usedROUND" + TASK,
+      "service create --name stoppedROUND --label swarmd.stopped=true --label swarmd.avoid=spot" + TASK,
+      "service create --name canaryROUND --replicas 2 --canary 1" + TASK,
+      "service update canaryROUND --env A=B",
+      "service create --name greenROUND --blue-green" + TASK,
+      "service update greenROUND --env A=B",
+      "service create --name mightyROUND --label swarmd.privileged=true" + TASK,
+      "service create --name adminROUND --publish 900ROUND:80 --label swarmd.host-ip=127.0.0.1" + TASK,
+      "config update settingROUND --file FOLDER/new",
+      "secret update wordROUND --file FOLDER/new",
+      "secret create loginROUND --label swarmd.registry=rROUND.example --file FOLDER/login",
+      "network create --name safeROUND --driver overlay --opts encrypted=true",
+      "volume create dataROUND --driver folders",
+      "access apply FOLDER/access.yml",
+      "access off --force").map(command -> new Feature(Release.THIRD, command)).toList();
+
+  private final Path folder;
+  private int round;
+
+  NewFeatures(Path folder) throws IOException {
+    this.folder = folder;
+    Files.writeString(folder.resolve("old"), "old");
+    Files.writeString(folder.resolve("new"), "new");
+    Files.writeString(folder.resolve("login"), "{\"username\":\"ci\",\"password\":\"hush\"}");
+    Files.writeString(folder.resolve("access.yml"), "admins: [admin]\n");
+  }
+
+  /**
+   * Asks for all of them, under new names.
+   *
+   * @param oldest the oldest release among the managers
+   * @param named what a refusal has to name
+   */
+  void askAll(Swarm swarm, Release oldest, String named) {
+    round++;
+    ALWAYS.forEach(command -> run(swarm, command).orFail());
+    for (Feature feature : NEW) {
+      if (!oldest.isBefore(feature.since())) {
+        run(swarm, feature.command()).orFail();
+      } else {
+        firstStep(feature.command()).ifPresent(command -> assertThat(run(swarm, command)).as(command)
+            .matches(output -> !output.succeeded(), "is refused").extracting(Output::text).asString().contains(named));
+      }
+    }
+  }
+
+  /** Empty for a command that needs what the one before it has made. */
+  private static Optional<String> firstStep(String command) {
+    return Optional.of(command).filter(_ -> !command.matches("(service (run|update)|access off).*"));
+  }
+
+  private Output run(Swarm swarm, String command) {
+    return swarm.swarmctl().run(command.replace("ROUND", "" + round).replace("FOLDER", folder.toString()).split(" ", -1));
+  }
+
+  /** The name that an object had in the last round. */
+  String last(String name) {
+    return name + round;
+  }
+
+  /** The port that the last round has opened on the loopback address alone. */
+  int localPort() {
+    return 9000 + round;
+  }
+}

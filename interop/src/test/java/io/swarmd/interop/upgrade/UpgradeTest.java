@@ -1,0 +1,276 @@
+package io.swarmd.interop.upgrade;
+
+import static io.swarmd.testtools.Waits.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
+import io.swarmd.agent.engine.Folder;
+import io.swarmd.agent.engine.Lan;
+import io.swarmd.agent.engine.Machine;
+import io.swarmd.agent.engine.Output;
+import io.swarmd.agent.program.BuiltProgram;
+import io.swarmd.agent.program.ReleasedBuild;
+import io.swarmd.api.CreateConfigRequest;
+import io.swarmd.api.ListConfigsRequest;
+import io.swarmd.api.Task;
+import io.swarmd.interop.Swarm;
+import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.stack.Load;
+import io.swarmd.interop.stack.Restarts;
+import io.swarmd.model.release.Release;
+import io.swarmd.testtools.Tools;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Three managers and two workers go from a release to this version by docs/upgrade.md. Each side leads in turn while every
+ * feature is asked for, one client calls a service, and another writes to the managers.
+ */
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+class UpgradeTest {
+
+  private static final List<String> MANAGERS = List.of("m1", "m2", "m3");
+  private static final List<String> WORKERS = List.of("w1", "w2");
+  /** On a busy machine, a restart may take longer than the usual 15 s after which a node is down. */
+  private static final String HEARTBEAT = System.getProperty("upgrade.heartbeat", "30s");
+  private static final String CUT = "add table inet cut; add chain inet cut in { type filter hook input priority 0; }; "
+      + "add rule inet cut in iifname eth0 tcp dport 4242 drop; add rule inet cut in iifname eth0 tcp sport 4242 drop";
+
+  private final Map<String, Swarmd> nodes = new LinkedHashMap<>();
+  private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger writes = new AtomicInteger();
+  private final ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
+  private Release release;
+  private BuiltProgram released;
+  private Folder folder;
+  private Lan lan;
+  private List<Task> tasks;
+
+  @BeforeEach
+  void plugIn() throws IOException {
+    Tools.need(Tools.ROOT, "ip", "nft", "nsenter", "unshare", "python3", "curl", "git", "mvn");
+    folder = Folder.create();
+    lan = new Lan(folder.path());
+  }
+
+  @AfterEach
+  void unplug() throws IOException {
+    writer.shutdownNow();
+    nodes.values().forEach(Swarmd::close);
+    if (lan != null) {
+      lan.close();
+      folder.close();
+    }
+  }
+
+  @Test
+  void fromTheNewestRelease() throws IOException, InterruptedException {
+    upgradeFrom(Release.released().getLast());
+  }
+
+  static List<Release> olderReleases() {
+    return Release.released().subList(0, Release.released().size() - 1);
+  }
+
+  @Tag("soak")
+  @ParameterizedTest
+  @MethodSource("olderReleases")
+  void fromAnOlderRelease(Release older) throws IOException, InterruptedException {
+    upgradeFrom(older);
+  }
+
+  private void upgradeFrom(Release from) throws IOException, InterruptedException {
+    release = from;
+    released = ReleasedBuild.program(release, "swarmd");
+    begin();
+    NewFeatures features = new NewFeatures(folder.path());
+    Machine client = lan.machine("client");
+    List<Swarmd> managers = MANAGERS.stream().map(nodes::get).toList();
+    writer.scheduleWithFixedDelay(() -> write(managers.get(writes.get() % managers.size())), 0, 200, TimeUnit.MILLISECONDS);
+    try (Load load = new Load(client, folder.path(), 10, nodes.values().stream().map(this::address).toList())) {
+      String m1 = "m1 (" + release + ")";
+      upgrade("m3");
+      features.askAll(swarm("m3"), release, m1);
+      if (release.isBefore(Release.THIRD)) {
+        assertThat(swarm("m3").swarmctl().run("service", "rollback", features.last("used"), "--to", "1").text()).contains(m1);
+      }
+      lead("m3");
+      features.askAll(swarm("m3"), release, m1);
+      swarm("m3").swarmctl().shows("service", "rollback", features.last("used"), "--to", "1");
+      assertThat(swarm("m3").swarmctl().shows("node", "ls")).containsPattern("m1 .* " + release).containsPattern("m3 .* 0\\.");
+
+      upgrade("m2");
+      lead("m1");
+      features.askAll(swarm("m2"), release, m1);
+      lead("m2");
+      upgrade("m1");
+      features.askAll(swarm("m1"), Release.CURRENT, "");
+      if (release.isBefore(Release.THIRD)) {
+        olderNodesAreKeptOut(features, client);
+      }
+
+      WORKERS.forEach(this::upgrade);
+      assertThat(swarm("m1").swarmctl().shows("node", "ls")).doesNotContain("Version");
+      swarm("m1").awaitRunning(features.last("green"), 2);
+      load.listen();
+      nothingWasLost(load.end());
+    }
+  }
+
+  private void begin() {
+    start("m1");
+    swarm("m1").awaitReady("m1");
+    swarm("m1").swarmctl().shows("cluster", "update", "default", "--heartbeatperiod", HEARTBEAT);
+    MANAGERS.stream().skip(1).forEach(name -> join(name, swarm("m1").tokens().getManager()));
+    WORKERS.forEach(name -> join(name, swarm("m1").tokens().getWorker()));
+    nodes.keySet().forEach(name -> swarm("m1").awaitReady(name));
+    await().atMost(Swarm.PATIENCE).until(() -> swarm("m1").nodes().stream().filter(node -> node.hasManagerStatus()).count() == 3);
+    // The first release has no routing mesh.
+    swarm("m1").swarmctl().shows(("service create --name page --image host --args python3,-m,http.server,8080 "
+        + (release.equals(Release.FIRST) ? "--mode global --ports http:8080:8080" : "--replicas 5 --publish 8080:8080"))
+        .split(" ", -1));
+    tasks = swarm("m1").awaitRunning("page", nodes.size());
+    nodes.values().forEach(node -> await(address(node) + " answers").atMost(Swarm.PATIENCE).until(() -> Stream.generate(() ->
+        node.machine().run("curl", "-sf", "-m", "5", address(node) + ":8080")).limit(5).allMatch(Output::succeeded)));
+  }
+
+  private void start(String name, String... flags) {
+    Machine machine = lan.machine(name);
+    List<String> all = new ArrayList<>(List.of("--hostname", name, "--executor", "process", "--election-tick", "40"));
+    all.addAll(List.of(flags));
+    if (!release.equals(Release.FIRST)) {
+      all.add("--live-restore");
+    }
+    nodes.put(name, new Swarmd(released, machine, lan.address(machine), folder.path().resolve(name), all.toArray(String[]::new)));
+  }
+
+  private void join(String name, String token) {
+    start(name, "--join-addr", nodes.get("m1").address(), "--join-token", token);
+  }
+
+  private Swarm swarm(String manager) {
+    return nodes.get(manager).swarm();
+  }
+
+  private String address(Swarmd node) {
+    return lan.address(node.machine());
+  }
+
+  private void upgrade(String name) {
+    assertThat(nodes).allSatisfy((each, node) -> assertThat(node.isAlive()).as("%s runs", each).isTrue());
+    Swarmd node = nodes.get(name);
+    if (release.equals(Release.FIRST)) {
+      node.kill();
+      node.upgrade("--live-restore");
+    } else {
+      node.stop();
+      node.upgrade();
+    }
+    Restarts.start(List.of(node));
+    awaitAllFollow();
+  }
+
+  /** Waits until every manager serves writes and reads, and the leader reaches all of them. */
+  private void awaitAllFollow() {
+    MANAGERS.forEach(name -> await(name + " follows").atMost(Swarm.PATIENCE).ignoreException(StatusRuntimeException.class)
+        .until(() -> write(nodes.get(name))
+            && !swarm(name).swarmctl().shows("node", "ls").matches("(?s).*(UNREACHABLE|UNKNOWN).*")));
+  }
+
+  private String leader(String asked) {
+    return swarm(asked).nodes().stream().filter(node -> node.getManagerStatus().getLeader())
+        .map(node -> node.getDescription().getHostname()).findFirst().orElse("");
+  }
+
+  /** Cuts the leader off while the third manager lacks an entry. Raft then lets only the chosen one win. */
+  private void lead(String chosen) {
+    String former = leader(chosen);
+    if (former.equals(chosen)) {
+      return;
+    }
+    String third = MANAGERS.stream().filter(name -> !name.equals(chosen) && !name.equals(former)).findFirst().orElseThrow();
+    nft(third, CUT);
+    await("a write without " + third).atMost(Swarm.PATIENCE).until(() -> write(nodes.get(former)));
+    nft(former, CUT);
+    nft(third, "delete table inet cut");
+    await(chosen + " leads").atMost(Swarm.PATIENCE).pollInterval(Duration.ofMillis(500))
+        .ignoreException(StatusRuntimeException.class).until(() -> leader(chosen).equals(chosen));
+    nft(former, "delete table inet cut");
+    awaitAllFollow();
+  }
+
+  private void nft(String name, String rules) {
+    nodes.get(name).machine().run("nft", rules).orFail();
+  }
+
+  /** Returns whether the write was acknowledged. */
+  private boolean write(Swarmd manager) {
+    CreateConfigRequest.Builder request = CreateConfigRequest.newBuilder();
+    request.getSpecBuilder().setData(ByteString.copyFromUtf8("kept")).getAnnotationsBuilder()
+        .setName("write" + writes.incrementAndGet());
+    try {
+      return acknowledged.add(manager.swarm().api().withDeadlineAfter(5, TimeUnit.SECONDS).createConfig(request.build())
+          .getConfig().getId());
+    } catch (StatusRuntimeException awayOrCutOff) {
+      return false;
+    }
+  }
+
+  /** All managers are upgraded and have used the new features. The workers still run a release without them. */
+  private void olderNodesAreKeptOut(NewFeatures features, Machine client) throws IOException {
+    Swarm swarm = swarm("m1");
+    swarm.swarmctl().shows("service", "create", "--name", "waits", "--image", "host", "--args", "sleep,10000", "--blue-green",
+        "--constraint", "node.role==worker");
+    await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(swarm.tasks("waits")).singleElement()
+        .extracting(task -> task.getStatus().getErr()).asString().contains("swarmd too old on 2 nodes"));
+    swarm.awaitRunning(features.last("admin"), 1);
+    for (Swarmd node : nodes.values()) {
+      assertThat(node.machine().run("nft", "list", "ruleset").text().contains("" + features.localPort()))
+          .as("whether %s has the port of one address", node.machine().name())
+          .isEqualTo(MANAGERS.contains(node.machine().name()));
+      assertThat(client.run("curl", "-s", "-m", "5", address(node) + ":" + features.localPort()).succeeded()).isFalse();
+    }
+
+    assertThat(swarm.swarmctl().run("node", "promote", "w1").text())
+        .contains("w1 cannot be a manager: its swarmd is of an older");
+    join("late", swarm.tokens().getManager());
+    try (Swarmd late = nodes.remove("late")) {
+      await("the refused manager ends").atMost(Swarm.PATIENCE).until(() -> !late.isAlive());
+      assertThat(Files.readString(late.log())).contains("this node cannot be a manager: its swarmd is of an older release");
+    }
+    swarm.nodes("late").forEach(node -> swarm.swarmctl().shows("node", "rm", "--force", node.getId()));
+  }
+
+  private void nothingWasLost(List<Load.Request> requests) {
+    writer.close();
+    assertThat(nodes).allSatisfy((name, node) -> assertThat(node.isAlive()).as("%s runs", name).isTrue());
+    assertThat(swarm("m1").tasks("page")).extracting(Task::getId)
+        .containsExactlyInAnyOrderElementsOf(tasks.stream().map(Task::getId).toList());
+    assertThat(swarm("m1").running("page")).hasSameSizeAs(tasks);
+    assertThat(requests).isNotEmpty().filteredOn(Load.Request::failed).isEmpty();
+    assertThat(swarm("m1").api().listConfigs(ListConfigsRequest.getDefaultInstance()).getConfigsList())
+        .extracting(config -> config.getId()).containsAll(acknowledged);
+    System.out.printf("From %s: %d requests, none failed; %d of %d writes acknowledged, none lost%n", release, requests.size(),
+        acknowledged.size(), writes.get());
+  }
+}

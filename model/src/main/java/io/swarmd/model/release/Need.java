@@ -1,0 +1,83 @@
+package io.swarmd.model.release;
+
+import com.google.protobuf.Message;
+import io.swarmd.api.Annotations;
+import io.swarmd.api.Network;
+import io.swarmd.api.Node;
+import io.swarmd.api.Resource;
+import io.swarmd.api.Secret;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Volume;
+import io.swarmd.model.access.Policy;
+import io.swarmd.model.image.RegistryLogin;
+import io.swarmd.model.network.NetworkTraits;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * Something that managers before a release would ignore or end on. Pure.
+ *
+ * @param what in words for users, such as "label swarmd.schedule of service nightly"
+ */
+public record Need(Release release, String what) {
+
+  /**
+   * What a write asks for, apart from its {@link NewField}s. Only what it adds or changes counts: an older leader may have
+   * accepted the rest, and users must be able to take that away.
+   *
+   * @param before an empty object if the write creates one
+   * @param engines whether any node is a stock Docker Engine
+   */
+  public static Optional<Need> of(Message before, Message after, BooleanSupplier engines) {
+    return switch (after) {
+      case Service service -> ofLabels((Service) before, service.getSpec());
+      case Network network when !NetworkTraits.encrypted((Network) before) && getsWireGuard(network, engines) ->
+          third("WireGuard for network " + network.getSpec().getAnnotations().getName());
+      case Secret secret when isLogin(secret) && !isLogin((Secret) before) ->
+          third("registry login " + secret.getSpec().getAnnotations().getName());
+      case Volume volume when !((Volume) before).hasSpec() ->
+          third("cluster volume " + volume.getSpec().getAnnotations().getName());
+      case Resource resource when resource.getId().equals(Policy.ID) -> third("an access policy");
+      default -> Optional.empty();
+    };
+  }
+
+  /** The refusal that users get, with the managers that lack the release. Empty if none does. */
+  public Optional<String> refusal(Collection<Node> managers) {
+    String older = managers.stream().filter(node -> release.isUnknownTo(node.getDescription())).map(Release::nameWithVersion)
+        .sorted().collect(Collectors.joining(", "));
+    return older.isEmpty() ? Optional.empty() : Optional.of(what + " needs a newer swarmd on all managers: upgrade " + older
+        + " first; remove a manager that no longer exists");
+  }
+
+  private static Optional<Need> third(String what) {
+    return Optional.of(new Need(Release.THIRD, what));
+  }
+
+  /** What the labels of a new spec ask for. Those of the previous spec are not new either, so a rollback is always possible. */
+  public static Optional<Need> ofLabels(Service before, ServiceSpec spec) {
+    Annotations asked = spec.getAnnotations();
+    return NewLabel.forManagers(asked)
+        .filter(label -> differs(label, before.getSpec().getAnnotations(), asked)
+            && differs(label, before.getPreviousSpec().getAnnotations(), asked))
+        .findFirst().map(label -> new Need(label.since(), "label " + label.name() + " of service " + asked.getName()));
+  }
+
+  private static boolean differs(NewLabel label, Annotations before, Annotations asked) {
+    return !asked.getLabelsOrThrow(label.name()).equals(before.getLabelsMap().get(label.name()));
+  }
+
+  /** An older leader would choose IPsec, and the choice is final. */
+  private static boolean getsWireGuard(Network network, BooleanSupplier engines) {
+    String choice = network.getSpec().getDriverConfig().getOptionsOrDefault(NetworkTraits.ENCRYPTION, "");
+    return NetworkTraits.encrypted(network) && NetworkTraits.overlay(network)
+        && (choice.isEmpty() ? !engines.getAsBoolean() : choice.equals(NetworkTraits.WIREGUARD));
+  }
+
+  private static boolean isLogin(Secret secret) {
+    return secret.getSpec().getAnnotations().containsLabels(RegistryLogin.LABEL);
+  }
+}

@@ -1,0 +1,118 @@
+package io.swarmd.model.release;
+
+import static io.swarmd.model.release.Release.FOURTH;
+import static io.swarmd.model.release.Release.SECOND;
+import static io.swarmd.model.release.Release.THIRD;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.swarmd.api.Cluster;
+import io.swarmd.api.Config;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeDescription;
+import io.swarmd.api.Secret;
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskStatus;
+import io.swarmd.api.Volume;
+import io.swarmd.api.VolumePublishStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/**
+ * A stored field that the first release does not have. {@code StoredFieldsTest} fails for one that is not listed here.
+ *
+ * <p>A manager ends when the log changes a top-level field that it does not know. It keeps unknown fields within other fields,
+ * but does not act on them: if that can harm a user, {@link Need#of} has to detect it.
+ *
+ * @param since the first release that has it
+ * @param use what users know it as
+ */
+public record NewField(FieldDescriptor field, Release since, Meanwhile meanwhile, String use) {
+
+  /** What the leader does with a write of the field while some manager does not know it. */
+  public enum Meanwhile {
+    /** It refuses the write. */
+    REFUSE,
+    /** It writes the object without the field, and so works as the older release did. */
+    DROP,
+    /** It writes the field. Only for fields within other fields. */
+    WRITE
+  }
+
+  public static final List<NewField> ALL = List.of(
+      refuse(Node.getDescriptor(), "swarmd_beside", SECOND, "a Docker Engine beside swarmd"),
+      refuse(Node.getDescriptor(), "manager_beside", SECOND, "a Docker Engine beside a manager"),
+      drop(Task.getDescriptor(), "restarts", SECOND, "a count of restarts"),
+
+      refuse(Cluster.getDescriptor(), "user_ca", THIRD, "a login"),
+      refuse(Config.getDescriptor(), "former", THIRD, "new data"),
+      refuse(Config.getDescriptor(), "still_to_replace", THIRD, "new data"),
+      refuse(Secret.getDescriptor(), "former", THIRD, "new data"),
+      refuse(Secret.getDescriptor(), "still_to_replace", THIRD, "new data"),
+      refuse(Node.getDescriptor(), "tunnel", THIRD, "a WireGuard key"),
+      refuse(Service.getDescriptor(), "waits_for_others", THIRD, "a start order"),
+      refuse(Service.getDescriptor(), "scheduled_runs", THIRD, "a schedule"),
+      refuse(Service.getDescriptor(), "scaling", THIRD, "scaling by load"),
+      refuse(Service.getDescriptor(), "rollout", THIRD, "an update with canaries or blue-green"),
+      refuse(Task.getDescriptor(), "waits_for_others", THIRD, "a start order"),
+      refuse(Task.getDescriptor(), "task_set", THIRD, "a blue-green update"),
+      refuse(Task.getDescriptor(), "copy_from_node_id", THIRD, "a move of volumes"),
+      drop(Task.getDescriptor(), "gave_way", THIRD, "a rollback"),
+      refuse(Volume.getDescriptor(), "message", THIRD, "a cluster volume"),
+      write(NodeDescription.getDescriptor(), "tunnel", THIRD),
+      write(NodeDescription.getDescriptor(), "csi_controllers", THIRD),
+      write(NodeDescription.getDescriptor(), "knows_teams", THIRD),
+      write(TaskStatus.getDescriptor(), "node_was_away", THIRD),
+      write(VolumePublishStatus.getDescriptor(), "csi_node_id", THIRD),
+
+      write(NodeDescription.getDescriptor(), "release", FOURTH),
+      write(NodeDescription.getDescriptor(), "version", FOURTH));
+
+  private static final Map<Descriptor, List<NewField>> GATED = ALL.stream().filter(added -> added.meanwhile != Meanwhile.WRITE)
+      .collect(Collectors.groupingBy(added -> added.field.getContainingType()));
+
+  private static NewField refuse(Descriptor type, String name, Release since, String use) {
+    return new NewField(find(type, name), since, Meanwhile.REFUSE, use);
+  }
+
+  private static NewField drop(Descriptor type, String name, Release since, String use) {
+    return new NewField(find(type, name), since, Meanwhile.DROP, use);
+  }
+
+  private static NewField write(Descriptor type, String name, Release since) {
+    return new NewField(find(type, name), since, Meanwhile.WRITE, "");
+  }
+
+  private static FieldDescriptor find(Descriptor type, String name) {
+    return Objects.requireNonNull(type.findFieldByName(name), name);
+  }
+
+  /** The fields of a stored object that older managers must not get. */
+  public static List<NewField> of(Message object) {
+    return GATED.getOrDefault(object.getDescriptorForType(), List.of());
+  }
+
+  public boolean differs(Message before, Message after) {
+    return !hasSameValue(before, after) || field.hasPresence() && before.hasField(field) != after.hasField(field);
+  }
+
+  /** Whether a change of the field may be left out. An empty message says no more than an absent one. */
+  public boolean mayBeDropped(Message before, Message after) {
+    return meanwhile == Meanwhile.DROP || hasSameValue(before, after);
+  }
+
+  private boolean hasSameValue(Message before, Message after) {
+    return before.getField(field).equals(after.getField(field));
+  }
+
+  /** The object with the field as it was before. */
+  @SuppressWarnings("unchecked")
+  public <T extends Message> T unchanged(T before, T after) {
+    Message.Builder kept = after.toBuilder().clearField(field);
+    return (T) (field.isRepeated() || before.hasField(field) ? kept.setField(field, before.getField(field)) : kept).build();
+  }
+}

@@ -1,0 +1,83 @@
+package io.swarmd.model.release;
+
+import io.swarmd.api.JoinRequest;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeDescription;
+import io.swarmd.model.node.NetworkLabels;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.text.VisibleText;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * What a swarmd understands. Releases are numbered from 1, and a node may report a later one than this program knows.
+ *
+ * @param number a release understands all that those with lower numbers do
+ */
+public record Release(int number) implements Comparable<Release> {
+
+  /** The one list of releases, the oldest first. All tests of upgrades run for each; CONTRIBUTING.md says how to add one. */
+  private static final List<String> COMMITS = List.of(
+      "ffbda47",
+      "9dca11c",
+      "f56c90f0");
+
+  public static final Release FIRST = new Release(1);
+  public static final Release SECOND = new Release(2);
+  public static final Release THIRD = new Release(3);
+  public static final Release FOURTH = new Release(4);
+  /** This program. */
+  public static final Release CURRENT = new Release(COMMITS.size() + 1);
+
+  /** The releases before this program, the oldest first. */
+  public static List<Release> released() {
+    return IntStream.rangeClosed(1, COMMITS.size()).mapToObj(Release::new).toList();
+  }
+
+  /** Empty for a stock Docker Engine, and for a node that has not connected yet. */
+  public static Optional<Release> of(NodeDescription node) {
+    if (!node.getCanManage()) {
+      return Optional.empty();
+    }
+    // The first three report no number. Each is recognized by something that it was the first to report.
+    return Optional.of(node.getRelease() > 0 ? new Release(node.getRelease())
+        : node.getKnowsTeams() ? THIRD
+        : node.getEngine().containsLabels(NetworkLabels.CARRIES) ? SECOND : FIRST);
+  }
+
+  /** The first two releases send the same request, so both count as the first. */
+  public static Release of(JoinRequest request) {
+    return request.getRelease() > 0 ? new Release(request.getRelease()) : request.getKnowsTeams() ? THIRD : FIRST;
+  }
+
+  /** Whether the node runs a swarmd of an earlier release than this one. */
+  public boolean isUnknownTo(NodeDescription node) {
+    return of(node).filter(its -> its.isBefore(this)).isPresent();
+  }
+
+  /** The version of the node's swarmd, or the commit of a release that reports none. Empty for other nodes. */
+  public static String versionOf(NodeDescription node) {
+    return !node.getVersion().isEmpty() ? node.getVersion() : of(node).map(Release::toString).orElse("");
+  }
+
+  /** Such as "m2 (9dca11c)", for messages. */
+  public static String nameWithVersion(Node node) {
+    return NodeName.of(node) + " (" + VisibleText.value(versionOf(node.getDescription())) + ")";
+  }
+
+  public boolean isBefore(Release other) {
+    return number < other.number;
+  }
+
+  @Override
+  public int compareTo(Release other) {
+    return Integer.compare(number, other.number);
+  }
+
+  /** The commit, once it is released. */
+  @Override
+  public String toString() {
+    return number >= 1 && number <= COMMITS.size() ? COMMITS.get(number - 1) : "number " + number;
+  }
+}

@@ -1,0 +1,51 @@
+package io.swarmd.swarmctl.service;
+
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.ListNodesRequest;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeRole;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.release.Need;
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Invocation;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Refuses labels that a leader of an older release would accept and ignore. Managers of today do that too, but the one that is
+ * asked may be an older one.
+ */
+public final class LeaderRelease {
+
+  private LeaderRelease() {}
+
+  /** For a new service. */
+  public static void check(Invocation in, ServiceSpec spec) {
+    check(in, Service.getDefaultInstance(), spec);
+  }
+
+  /** Asks the manager only if the spec adds such a label. */
+  public static void check(Invocation in, Service stored, ServiceSpec spec) {
+    if (spec.getAnnotations().getLabelsMap().keySet().stream().anyMatch(label -> label.startsWith("swarmd."))) {
+      Need.ofLabels(stored, spec).flatMap(need -> refusal(need, managers(in))).ifPresent(why -> {
+        throw new CommandException(why);
+      });
+    }
+  }
+
+  private static Optional<String> refusal(Need need, List<Node> managers) {
+    return need.refusal(managers).filter(_ -> managers.stream()
+        .anyMatch(node -> node.getManagerStatus().getLeader() && need.release().isUnknownTo(node.getDescription())));
+  }
+
+  private static List<Node> managers(Invocation in) {
+    try {
+      return in.control().listNodes(ListNodesRequest.newBuilder()
+          .setFilters(ListNodesRequest.Filters.newBuilder().addRoles(NodeRole.MANAGER)).build()).getNodesList();
+    } catch (StatusRuntimeException refusedOrAway) {
+      // The write follows, and fails with its own reason if it has to.
+      return List.of();
+    }
+  }
+}
