@@ -69,10 +69,9 @@ final class NewFeatures {
   /**
    * Asks for all of them, under new names.
    *
-   * @param oldest the oldest release among the managers
-   * @param named what a refusal has to name
+   * @param oldest the release of m1, which is upgraded last
    */
-  void askAll(Swarm swarm, Release oldest, String named) {
+  void askAll(Swarm swarm, Release oldest) {
     round++;
     ALWAYS.forEach(command -> run(swarm, command).orFail());
     for (Feature feature : NEW) {
@@ -80,7 +79,8 @@ final class NewFeatures {
         run(swarm, feature.command()).orFail();
       } else {
         firstStep(feature.command()).ifPresent(command -> assertThat(run(swarm, command)).as(command)
-            .matches(output -> !output.succeeded(), "is refused").extracting(Output::text).asString().contains(named));
+            .matches(output -> !output.succeeded(), "is refused").extracting(Output::text).asString()
+            .contains("m1").containsAnyOf("needs a newer swarmd", "earlier release", "older release"));
       }
     }
   }

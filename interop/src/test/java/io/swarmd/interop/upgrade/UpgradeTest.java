@@ -53,8 +53,16 @@ class UpgradeTest {
   private static final List<String> WORKERS = List.of("w1", "w2");
   /** On a busy machine, a restart may take longer than the usual 15 s after which a node is down. */
   private static final String HEARTBEAT = System.getProperty("upgrade.heartbeat", "30s");
-  private static final String CUT = "add table inet cut; add chain inet cut in { type filter hook input priority 0; }; "
-      + "add rule inet cut in iifname eth0 tcp dport 4242 drop; add rule inet cut in iifname eth0 tcp sport 4242 drop";
+  /** Ends the connections of swarmd, and leaves those of tasks alone. After drops, TCP would need long to recover. */
+  private static final String CUT = """
+      add table inet cut
+      add chain inet cut in { type filter hook input priority 0; }
+      add chain inet cut out { type filter hook output priority 0; }
+      add rule inet cut in iifname eth0 tcp dport 4242 tcp flags & rst == 0 reject with tcp reset
+      add rule inet cut in iifname eth0 tcp sport 4242 tcp flags & rst == 0 reject with tcp reset
+      add rule inet cut out oifname eth0 tcp dport 4242 tcp flags & rst == 0 reject with tcp reset
+      add rule inet cut out oifname eth0 tcp sport 4242 tcp flags & rst == 0 reject with tcp reset
+      """;
 
   private final Map<String, Swarmd> nodes = new LinkedHashMap<>();
   private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
@@ -108,23 +116,23 @@ class UpgradeTest {
     List<Swarmd> managers = MANAGERS.stream().map(nodes::get).toList();
     writer.scheduleWithFixedDelay(() -> write(managers.get(writes.get() % managers.size())), 0, 200, TimeUnit.MILLISECONDS);
     try (Load load = new Load(client, folder.path(), 10, nodes.values().stream().map(this::address).toList())) {
-      String m1 = "m1 (" + release + ")";
       upgrade("m3");
-      features.askAll(swarm("m3"), release, m1);
+      features.askAll(swarm("m3"), release);
       if (release.isBefore(Release.THIRD)) {
-        assertThat(swarm("m3").swarmctl().run("service", "rollback", features.last("used"), "--to", "1").text()).contains(m1);
+        assertThat(swarm("m3").swarmctl().run("service", "rollback", features.last("used"), "--to", "1").text())
+            .contains("upgrade m1 (" + release + ")");
       }
       lead("m3");
-      features.askAll(swarm("m3"), release, m1);
+      features.askAll(swarm("m3"), release);
       swarm("m3").swarmctl().shows("service", "rollback", features.last("used"), "--to", "1");
       assertThat(swarm("m3").swarmctl().shows("node", "ls")).containsPattern("m1 .* " + release).containsPattern("m3 .* 0\\.");
 
       upgrade("m2");
       lead("m1");
-      features.askAll(swarm("m2"), release, m1);
+      features.askAll(swarm("m2"), release);
       lead("m2");
       upgrade("m1");
-      features.askAll(swarm("m1"), Release.CURRENT, "");
+      features.askAll(swarm("m1"), Release.CURRENT);
       if (release.isBefore(Release.THIRD)) {
         olderNodesAreKeptOut(features, client);
       }
@@ -264,7 +272,7 @@ class UpgradeTest {
   private void nothingWasLost(List<Load.Request> requests) {
     writer.close();
     assertThat(nodes).allSatisfy((name, node) -> assertThat(node.isAlive()).as("%s runs", name).isTrue());
-    assertThat(swarm("m1").tasks("page")).extracting(Task::getId)
+    assertThat(swarm("m1").tasks("page")).as(() -> swarm("m1").swarmctl().shows("service", "ps", "page")).extracting(Task::getId)
         .containsExactlyInAnyOrderElementsOf(tasks.stream().map(Task::getId).toList());
     assertThat(swarm("m1").running("page")).hasSameSizeAs(tasks);
     assertThat(requests).isNotEmpty().filteredOn(Load.Request::failed).isEmpty();
