@@ -50,8 +50,9 @@ sealed interface StatusChange {
         default -> Optional.empty();
       };
       case RollBack back -> switch (state) {
-        // Without a previous spec the update ends here, and its status stays as it is.
-        case UPDATING -> service.hasPreviousSpec() ? Optional.of(rolledBack(service, back.failed())) : Optional.empty();
+        // With nothing to go back to, the update pauses. Else clients would wait for it for ever.
+        case UPDATING -> Optional.of(service.hasPreviousSpec() ? rolledBack(service, back.failed())
+            : failed(service, UpdateState.PAUSED, "update paused", back.failed()));
         // A rollback is never rolled back itself.
         case ROLLBACK_STARTED ->
             Optional.of(failed(service, UpdateState.ROLLBACK_PAUSED, "rollback paused", back.failed()));
