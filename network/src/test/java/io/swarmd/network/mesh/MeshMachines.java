@@ -25,6 +25,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
@@ -76,12 +77,22 @@ abstract class MeshMachines {
 
   /** Starts a task that sends each client the task's name and the client's address, and then closes the connection. */
   LocalTask start(Machine machine, String id, PublishMode mode, int published) throws IOException {
+    return start(machine, id, mode, published, server -> Thread.ofVirtual().start(() -> greet(server, id)));
+  }
+
+  /** A task whose callers connect and get no answer. */
+  LocalTask startSilent(Machine machine, String id, PublishMode mode, int published) throws IOException {
+    return start(machine, id, mode, published, _ -> { });
+  }
+
+  private LocalTask start(Machine machine, String id, PublishMode mode, int published, Consumer<ServerSocketChannel> program)
+      throws IOException {
     LocalTask without = Samples.task(id, true, mode, published);
     NetworkNamespace namespace = lan.task(id);
     OutsideLink outside = machine.gateway().attach(namespace, without.task());
     ServerSocketChannel server = namespace.listen(new InetSocketAddress("::", 80));
     open.add(server);
-    Thread.ofVirtual().start(() -> greet(server, id));
+    program.accept(server);
     LocalTask task = new LocalTask(without.task(), outside, true);
     machine.tasks().add(task);
     return task;

@@ -73,9 +73,7 @@ class MeshTest extends MeshMachines {
   void clientsThatOnlyWaitAreResetWhenTheNodeOfTheirTaskIsLost() throws Exception {
     Machine entry = node(1);
     Machine target = node(2);
-    start(target, "t2", PublishMode.INGRESS, 8080);
-    open.getLast().close();
-    open.add(lan.task("t2").listen(new InetSocketAddress("::", 80)));
+    startSilent(target, "t2", PublishMode.INGRESS, 8080);
     ClusterNetworks state = networks(2, Map.of(2, 1));
     List.of(entry, target).forEach(machine -> machine.apply(state));
     List<SocketChannel> waiting = new ArrayList<>();
@@ -98,9 +96,7 @@ class MeshTest extends MeshMachines {
   void aClientHearsOnlyFromTheNodeItCalled() throws Exception {
     Machine entry = node(1);
     Machine target = node(2);
-    start(target, "t2", PublishMode.INGRESS, 8080);
-    open.getLast().close();
-    open.add(lan.task("t2").listen(new InetSocketAddress("::", 80)));
+    startSilent(target, "t2", PublishMode.INGRESS, 8080);
     ClusterNetworks state = networks(2, Map.of(2, 1));
     List.of(entry, target).forEach(machine -> machine.apply(state));
     client.filter("""
