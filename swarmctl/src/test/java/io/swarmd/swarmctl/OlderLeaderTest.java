@@ -34,8 +34,8 @@ class OlderLeaderTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"service create --name nightly --mode replicated-job --schedule @daily host true",
-      "service update web --canary 1", "service stop web"})
-  void aLabelThatItWouldIgnoreIsRefused(String command) {
+      "service update web --canary 1", "service stop web", "service rollback web --to 1"})
+  void whatItWouldIgnoreIsRefused(String command) {
     leader(true);
     assertThat(line.run(command.split(" ", -1))).isNotZero();
     assertThat(line.err).contains("needs a newer swarmd on all managers: upgrade m1 (ffbda47) first");

@@ -153,8 +153,9 @@ class MembershipServicesTest {
     cluster.getSpecBuilder().getAnnotationsBuilder().setName("default");
     Node.Builder leader = Node.newBuilder().setId("n1").setRole(NodeRole.MANAGER);
     leader.getDescriptionBuilder().setHostname("m1");
-    leader.getTunnelBuilder().setAddress("100.64.0.1");
     store.commit(cluster.build(), leader.build(), joining());
+    leader.getTunnelBuilder().setAddress("100.64.0.1");
+    store.commit(leader.build());
 
     assertThat(join("10.0.0.2:4242").exceptionNow()).hasMessage("INVALID_ARGUMENT: this node cannot be a manager: its swarmd is "
         + "of an older release, and this swarm has used what managers know since release f56c90f0 (a WireGuard key for node m1); "

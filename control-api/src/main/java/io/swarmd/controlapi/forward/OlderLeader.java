@@ -88,8 +88,7 @@ record OlderLeader(Store store, Node node) {
       case CreateNetworkRequest create -> created(Network.newBuilder().setSpec(create.getSpec()), view);
       case CreateSecretRequest create -> created(Secret.newBuilder().setSpec(create.getSpec()), view);
       case CreateVolumeRequest create -> created(Volume.newBuilder().setSpec(create.getSpec()), view);
-      case UpdateServiceRequest update when update.getRollbackTo() != 0 ->
-          Optional.of(new Need(Release.THIRD, "a rollback to a numbered version"));
+      case UpdateServiceRequest update when update.getRollbackTo() != 0 -> Optional.of(Need.ROLLBACK_TO_VERSION);
       case UpdateServiceRequest update ->
           Need.ofLabels(view.get(Table.SERVICE, update.getServiceId()).orElse(Service.getDefaultInstance()), update.getSpec());
       case UpdateSecretRequest update -> view.get(Table.SECRET, update.getSecretId()).flatMap(stored ->

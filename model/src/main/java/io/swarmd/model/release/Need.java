@@ -24,6 +24,9 @@ import java.util.stream.Collectors;
  */
 public record Need(Release release, String what) {
 
+  /** An older leader takes the request for an update to the same spec, and so forgets the previous one. */
+  public static final Need ROLLBACK_TO_VERSION = new Need(Release.THIRD, "a rollback to a numbered version");
+
   /**
    * What a write asks for, apart from its {@link NewField}s. Only what it adds or changes counts: an older leader may have
    * accepted the rest, and users must be able to take that away.
@@ -50,7 +53,7 @@ public record Need(Release release, String what) {
     String older = managers.stream().filter(node -> release.isUnknownTo(node.getDescription())).map(Release::nameWithVersion)
         .sorted().collect(Collectors.joining(", "));
     return older.isEmpty() ? Optional.empty() : Optional.of(what + " needs a newer swarmd on all managers: upgrade " + older
-        + " first; remove a manager that no longer exists");
+        + " first (if one no longer exists, remove it)");
   }
 
   private static Optional<Need> third(String what) {

@@ -121,7 +121,7 @@ class UpgradeGateTest {
 
     assertThatThrownBy(() -> store.commit(service("swarmd.schedule"))).isInstanceOf(StoreException.class).hasMessage(
         "label swarmd.schedule of service nightly needs a newer swarmd on all managers: upgrade m2 (ffbda47), w2 (9dca11c) "
-            + "first; remove a manager that no longer exists");
+            + "first (if one no longer exists, remove it)");
     assertThat(store.view().all(Table.SERVICE)).isEmpty();
   }
 

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Refuses labels that a leader of an older release would accept and ignore. Managers of today do that too, but the one that is
- * asked may be an older one.
+ * Refuses what a leader of an older release would accept and ignore. Managers of today do that too, but the one that is asked may
+ * be an older one.
  */
 public final class LeaderRelease {
 
@@ -28,10 +28,14 @@ public final class LeaderRelease {
   /** Asks the manager only if the spec adds such a label. */
   public static void check(Invocation in, Service stored, ServiceSpec spec) {
     if (spec.getAnnotations().getLabelsMap().keySet().stream().anyMatch(label -> label.startsWith("swarmd."))) {
-      Need.ofLabels(stored, spec).flatMap(need -> refusal(need, managers(in))).ifPresent(why -> {
-        throw new CommandException(why);
-      });
+      Need.ofLabels(stored, spec).ifPresent(need -> check(in, need));
     }
+  }
+
+  static void check(Invocation in, Need need) {
+    refusal(need, managers(in)).ifPresent(why -> {
+      throw new CommandException(why);
+    });
   }
 
   private static Optional<String> refusal(Need need, List<Node> managers) {

@@ -18,6 +18,7 @@ import io.swarmd.api.UpdateServiceRequest.Rollback;
 import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.v1.AdviseOnServiceRequest;
 import io.swarmd.model.constraint.UnknownLabels;
+import io.swarmd.model.release.Need;
 import io.swarmd.model.service.AdviceRule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.ServiceOption;
@@ -317,6 +318,9 @@ public final class ServiceCommands {
     private static void rollback(Invocation in, Service stored) {
       if (in.given(TO.name()) && in.number(TO.name()) == 0) {
         throw TO.refusal("0", "versions begin with 1");
+      }
+      if (in.given(TO.name())) {
+        LeaderRelease.check(in, Need.ROLLBACK_TO_VERSION);
       }
       finish(in, in.given(TO.name()) ? send(in, request(stored, stored.getSpec()).setRollbackTo(in.number(TO.name())))
           : send(in, stored, stored.getSpec(), Rollback.PREVIOUS));
