@@ -31,7 +31,9 @@ class ReleasedClassesTest {
   @ArchTest
   static void everyMetricIsMeasured(JavaClasses classes) {
     Set<String> texts = new Constants(classes).texts();
-    assertThat(released("metrics").filter(name -> !texts.contains(name))).isEmpty();
+    // The names of some labels of metrics are written without their prefix.
+    assertThat(released("metrics").filter(name -> !texts.contains(name)
+        && texts.stream().noneMatch(text -> text.endsWith("_" + name)))).isEmpty();
   }
 
   @ArchTest

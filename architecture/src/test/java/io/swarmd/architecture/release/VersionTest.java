@@ -38,6 +38,6 @@ class VersionTest {
 
     assertThat(later).endsWith(".20270106.000007");
     run("dpkg --compare-versions 0.1.0~SNAPSHOT lt " + earlier + "; dpkg --compare-versions " + earlier + " lt " + later);
-    assertThat(run("mkdir archive; git archive HEAD | tar -x -C archive; archive/bin/version")).isEqualTo(later);
+    assertThat(run("mkdir archive; git archive HEAD | tar -xm -C archive; archive/bin/version")).isEqualTo(later);
   }
 }

@@ -55,8 +55,8 @@ public final class PresentService {
 
   /** Gives a service with the labels of swarm-cronjob an empty record of runs, so that no task starts before its time. */
   public static Service.Builder withRuns(Service.Builder service) {
-    return Schedule.isOfHelper(service.getSpec().getAnnotations())
-        ? service.setScheduledRuns(service.getScheduledRuns()) : service;
+    return Schedule.isOfHelper(service.getSpec().getAnnotations()) && !service.hasScheduledRuns()
+        ? service.setScheduledRuns(ScheduledRuns.getDefaultInstance()) : service;
   }
 
   private static Service resting(Service service) {
