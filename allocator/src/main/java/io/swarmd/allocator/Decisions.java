@@ -15,6 +15,7 @@ import io.swarmd.api.Network;
 import io.swarmd.api.NetworkAttachmentConfig;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -139,6 +140,10 @@ final class Decisions {
     }
 
     Verdict<Task> of(Task task, StoreView view, Instant now) {
+      if (task.getStatus().getState() != TaskState.NEW) {
+        // It has ended while a failed write waited for its next try.
+        return new Verdict.Settled<>();
+      }
       String serviceId = task.getServiceId();
       Optional<Service> service = view.get(Table.SERVICE, serviceId);
       if (!serviceId.isEmpty() && !(service.isPresent() && settledServices.contains(serviceId))) {

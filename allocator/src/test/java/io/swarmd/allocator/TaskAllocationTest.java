@@ -13,6 +13,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.TaskStatus;
+import io.swarmd.store.Outcome;
 import io.swarmd.store.Table;
 import java.time.Duration;
 import java.util.List;
@@ -124,6 +126,16 @@ class TaskAllocationTest extends AllocatorFixture {
   }
 
   /** One address is left. The former leader gave it to another task than this leader proposed. */
+  @Test
+  void aTaskThatEndsBeforeTheNextTryStaysEnded() {
+    cluster.put(Table.TASK, task("t", ""));
+    cluster.failNext(new Outcome.Unknown("lost"));
+    cluster.write(tx -> tx.update(Table.TASK, task1("t").toBuilder()
+        .setStatus(TaskStatus.newBuilder().setState(TaskState.REJECTED)).build()));
+    cluster.settle().pass(Duration.ofSeconds(1)).settle();
+    assertThat(stateOf("t")).isEqualTo(TaskState.REJECTED);
+  }
+
   @Test
   void whatAFormerLeaderGaveIsTakenBeforeTheOutcomesOfAllProposalsAreKnown() {
     cluster.put(Table.NETWORK, network("n", "10.1.0.0/30")).settle();
