@@ -21,6 +21,7 @@ import io.swarmd.interop.stack.Restarts;
 import io.swarmd.model.release.Release;
 import io.swarmd.testtools.Tools;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -149,10 +150,15 @@ class UpgradeTest {
     start("m1");
     swarm("m1").awaitReady("m1");
     swarm("m1").swarmctl().shows("cluster", "update", "default", "--heartbeatperiod", HEARTBEAT);
-    MANAGERS.stream().skip(1).forEach(name -> join(name, swarm("m1").tokens().getManager()));
+    // One at a time: on a busy machine, a manager of a release did not get in while three other nodes started.
+    for (String name : MANAGERS.subList(1, MANAGERS.size())) {
+      join(name, swarm("m1").tokens().getManager());
+      await(name + " is a manager").atMost(Swarm.PATIENCE).ignoreException(StatusRuntimeException.class).untilAsserted(() ->
+          assertThat(swarm("m1").ready(name)).as(() -> logOf(name)).hasValueSatisfying(
+              node -> assertThat(node.hasManagerStatus()).isTrue()));
+    }
     WORKERS.forEach(name -> join(name, swarm("m1").tokens().getWorker()));
-    nodes.keySet().forEach(name -> swarm("m1").awaitReady(name));
-    await().atMost(Swarm.PATIENCE).until(() -> swarm("m1").nodes().stream().filter(node -> node.hasManagerStatus()).count() == 3);
+    WORKERS.forEach(name -> swarm("m1").awaitReady(name));
     // The first release has no routing mesh.
     swarm("m1").swarmctl().shows(("service create --name page --image host --args python3,-m,http.server,8080 "
         + (release.equals(Release.FIRST) ? "--mode global --ports http:8080:8080" : "--replicas 5 --publish 8080:8080"))
@@ -160,6 +166,14 @@ class UpgradeTest {
     tasks = swarm("m1").awaitRunning("page", nodes.size());
     nodes.values().forEach(node -> await(address(node) + " answers").atMost(Swarm.PATIENCE).until(() -> Stream.generate(() ->
         node.machine().run("curl", "-sf", "-m", "5", address(node) + ":8080")).limit(5).allMatch(Output::succeeded)));
+  }
+
+  private String logOf(String name) {
+    try {
+      return Files.readString(nodes.get(name).log());
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
   }
 
   private void start(String name, String... flags) {
