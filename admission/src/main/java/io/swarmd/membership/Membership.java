@@ -90,6 +90,9 @@ public final class Membership implements AutoCloseable {
       requireManager(nodeId);
       String reachable = JoinAddress.of(address, remoteAddress);
       Optional<Member> known = group.members().stream().filter(m -> m.nodeId().equals(nodeId)).findFirst();
+      known.flatMap(_ -> UpgradeGate.refusalUnderPolicy(store.view(), release)).ifPresent(why -> {
+        throw new MembershipException(Reason.TOO_OLD, "this node cannot be a manager: " + why);
+      });
       known.ifPresent(member -> pendingIds.remove(nodeId));
       if (known.filter(member -> member.address().equals(reachable)).isPresent()) {
         return CompletableFuture.completedFuture(known.get().raftId());

@@ -125,7 +125,6 @@ class TaskAllocationTest extends AllocatorFixture {
     assertThat(allocator.allocation().book().claims()).as("the first task's alone").isEqualTo(1);
   }
 
-  /** One address is left. The former leader gave it to another task than this leader proposed. */
   @Test
   void aTaskThatEndsBeforeTheNextTryStaysEnded() {
     cluster.put(Table.TASK, task("t", ""));
@@ -136,6 +135,7 @@ class TaskAllocationTest extends AllocatorFixture {
     assertThat(stateOf("t")).isEqualTo(TaskState.REJECTED);
   }
 
+  /** One address is left. The former leader gave it to another task than this leader proposed. */
   @Test
   void whatAFormerLeaderGaveIsTakenBeforeTheOutcomesOfAllProposalsAreKnown() {
     cluster.put(Table.NETWORK, network("n", "10.1.0.0/30")).settle();

@@ -234,6 +234,16 @@ class MembershipServicesTest {
     }
   }
 
+  @Test
+  void aDowngradedManagerCannotJoinAgainUnderAnAccessPolicy() {
+    join("10.0.0.2:4242").join();
+    store.commit(Policy.EXTENSION, new Policy(AccessPolicy.getDefaultInstance()).toResource(Optional.empty()));
+
+    assertThat(join("10.0.0.3:4242").exceptionNow())
+        .hasMessageStartingWith("INVALID_ARGUMENT: this node cannot be a manager").hasMessageContaining("the access policy");
+    assertThat(group.members().getLast().address()).isEqualTo("10.0.0.2:4242");
+  }
+
   private void joinAsTheOriginal() {
     assertThatThrownBy(() -> RaftMembershipGrpc.newBlockingStub(channel)
         .join(JoinRequest.newBuilder().setAddr("10.0.0.2:4242").build())).hasMessageStartingWith("FAILED_PRECONDITION");

@@ -33,7 +33,7 @@ class ReleasedClassesTest {
     Set<String> texts = new Constants(classes).texts();
     // The names of some labels of metrics are written without their prefix.
     assertThat(released("metrics").filter(name -> !texts.contains(name)
-        && texts.stream().noneMatch(text -> text.endsWith("_" + name)))).isEmpty();
+        && !(name.matches(".*_(id|name)") && texts.stream().anyMatch(text -> text.endsWith("_" + name))))).isEmpty();
   }
 
   @ArchTest

@@ -54,21 +54,23 @@ public final class UpgradeGate {
   public static <T extends Message> Checked<T> check(StoreView view, Table<T> table, T before, T after) {
     Optional<Need> newest = needOf(view, before, after);
     newest.ifPresent(need -> require(view, need));
+    Release used = used(view).release();
     T allowed = after;
     for (NewField added : NewField.of(after)) {
-      if (!added.differs(before, after)) {
+      // Comparing fields takes reflection, and most swarms have long used the newest of them.
+      if (!used.isBefore(added.since()) || !added.differs(before, after)) {
         continue;
       }
       if (added.mayBeDropped(before, after) && !isOpen(view, added.since())) {
         allowed = added.unchanged(before, allowed);
-      } else if (used(view).release().isBefore(added.since()) && !isHarmlessInLog(added, table, before)) {
+      } else if (!isHarmlessInLog(added, table, before)) {
         Need need = new Need(added.since(), added.use() + " for " + table + " " + nameOf(table, after));
         require(view, need);
         newest = newest.filter(other -> !other.release().isBefore(need.release())).or(() -> Optional.of(need));
       }
     }
     // Without managers, as while objects are imported, nobody reads the log.
-    return new Checked<>(allowed, newest.filter(need -> used(view).release().isBefore(need.release())
+    return new Checked<>(allowed, newest.filter(need -> used.isBefore(need.release())
         && !view.find(Index.NODE_BY_ROLE, Index.MANAGERS).isEmpty()));
   }
 
@@ -116,13 +118,17 @@ public final class UpgradeGate {
 
   /** Why a swarmd of this release cannot become a manager; empty if it can. */
   public static Optional<String> refusalAsManager(StoreView view, Release release) {
-    if (release.isBefore(Release.THIRD) && view.get(Table.RESOURCE, Policy.ID).isPresent()) {
-      return Optional.of("its swarmd is of an older release, which would not enforce the access policy; upgrade it first");
-    }
     Need used = used(view);
-    return !release.isBefore(used.release()) ? Optional.empty()
+    return refusalUnderPolicy(view, release).or(() -> !release.isBefore(used.release()) ? Optional.empty()
         : Optional.of("its swarmd is of an older release, and this swarm has used what managers know since release "
-            + used.release() + " (" + used.what() + "); upgrade it first");
+            + used.release() + " (" + used.what() + "); upgrade it first"));
+  }
+
+  /** The part of {@link #refusalAsManager} that also holds for a node that is a manager already and was downgraded. */
+  public static Optional<String> refusalUnderPolicy(StoreView view, Release release) {
+    return release.isBefore(Release.THIRD) && view.get(Table.RESOURCE, Policy.ID).isPresent()
+        ? Optional.of("its swarmd is of an older release, which would not enforce the access policy; upgrade it first")
+        : Optional.empty();
   }
 
   private static Need used(StoreView view) {
