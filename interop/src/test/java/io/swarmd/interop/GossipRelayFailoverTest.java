@@ -66,6 +66,7 @@ class GossipRelayFailoverTest {
    */
   private String keepCalling(String address) {
     return mixed.in("web", "e1", """
+        touch /tmp/calling
         exec perl -MIO::Socket::INET -e 'my ($calls, $lost) = (0, 0);
           until (-e "/tmp/enough") {
             $calls++;
@@ -100,6 +101,12 @@ class GossipRelayFailoverTest {
     return longest;
   }
 
+  /** Whether both relays have announced the address to the Engine. */
+  private boolean isAnnouncedTwice(String address) throws IOException {
+    return Files.readAllLines(mixed.engine("e1").log()).stream()
+        .anyMatch(line -> line.contains("peerDbAdd transient condition - Key:" + address + " ") && line.contains("cardinality:2"));
+  }
+
   private void awaitLost(String name) {
     String address = mixed.lan().address(mixed.machine(name));
     await("the Engine misses " + name).atMost(NOTICED).until(() -> Files.readString(mixed.engine("e1").log())
@@ -112,8 +119,12 @@ class GossipRelayFailoverTest {
   void relaysMayFailAndReturn() throws IOException {
     await("all are known").atMost(NOTICED).until(() -> new TreeSet<>(found()).equals(addresses()));
     String address = MixedSwarm.address(mixed.task("web", "s1"));
+    // A name resolves as soon as one relay has announced it, and before its task listens or has a route back.
+    await("both relays announce s1").atMost(NOTICED).until(() -> isAnnouncedTwice(address));
+    await("the task on s1 answers").atMost(NOTICED).until(() -> mixed.replies("web", "e1", "", List.of(address)).size() == 1);
     CompletableFuture<String> calling =
         CompletableFuture.supplyAsync(() -> keepCalling(address), Thread::startVirtualThread);
+    await("the calls begin").atMost(NOTICED).until(() -> mixed.in("web", "e1", "ls /tmp").text().contains("calling"));
 
     mixed.node("s2").kill();
     awaitLost("s2");
