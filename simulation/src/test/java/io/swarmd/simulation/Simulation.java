@@ -177,6 +177,9 @@ public final class Simulation {
   }
 
   private void stayStill() {
+    // A renewal that failed during the faults is repeated after its back-off, even if the rotation that caused it was undone.
+    awaitRest("the last renewals", () -> cluster.workers().stream().filter(worker -> worker.certificate().isRetrying())
+        .findFirst().map(worker -> worker.nodeId() + " has not renewed its certificate"));
     pass(Duration.ofMinutes(2));
     long version = view().version();
     pass(SILENCE);

@@ -197,6 +197,11 @@ public final class NodeCertificate {
         .setCertIssuerPublicKey(issuer.publicKey()).build();
   }
 
+  /** Whether the last renewal failed, so that the node will try again. */
+  public boolean isRetrying() {
+    return failures > 0;
+  }
+
   /** Whether the node has a certificate that has not expired. */
   public boolean isValid(Instant now) {
     return current.filter(certificate -> !now.isAfter(certificate.getNotAfter().toInstant())).isPresent();
