@@ -60,12 +60,14 @@ final class UpdateRules {
     }
   }
 
-  /** Compares two states without the changes between them. Only rollbacks can be detected. */
+  /** Compares two states without the changes between them. Only rollbacks and new data of configs can be detected. */
   void missed(StoreView before, StoreView now) {
     for (Service service : now.all(Table.SERVICE)) {
       before.get(Table.SERVICE, service.getId())
-          .filter(old -> !old.getSpec().equals(service.getSpec()) && service.hasUpdateStatus()
-              && !service.hasPreviousSpec())
+          .filter(old -> !old.getSpec().equals(service.getSpec()))
+          .filter(old -> service.hasUpdateStatus() && !service.hasPreviousSpec() || follows(old, service)
+              || ConfigRules.changed(old, service)
+              || ConfigRules.changed(service.toBuilder().setSpec(service.getPreviousSpec()).build(), service))
           .ifPresent(old -> changedByManagers.accept(new Change.Updated<>(Table.SERVICE, service, old)));
     }
   }
