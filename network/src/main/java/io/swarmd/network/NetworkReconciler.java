@@ -5,10 +5,13 @@ import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.network.image.Recent;
+import io.swarmd.network.kernel.Deletion;
+import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.tunnel.NodeTunnel;
 import io.swarmd.network.vip.VirtualIps;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the kernel's state in line with the managers' messages and the tasks on this node. It compares the two once a minute, or
- * sooner after a failure. Published ports are updated only when all tasks that an earlier daemon left are known again. Not
- * thread-safe: runs on one loop.
+ * Keeps the kernel's state in line with the managers' messages and the tasks on this node. It compares the two once a minute, and
+ * sooner after a failure or when the kernel reports a deletion. Published ports are updated only when all tasks that an earlier
+ * daemon left are known again. Not thread-safe: runs on one loop.
  */
 final class NetworkReconciler {
 
@@ -41,9 +44,16 @@ final class NetworkReconciler {
   /** Unused networks are kept this long, because another task may need them soon. */
   private static final Duration CLEANUP_DELAY = Duration.ofSeconds(10);
 
+  /** Programs delete in bursts. */
+  private static final Duration RESTORE_DELAY = Duration.ofMillis(100);
+
+  /** Limits the work while another program keeps deleting. */
+  private static final Duration RESTORE_PAUSE = Duration.ofMillis(900);
+
   private static final int MAX_IMAGE_NODES = 100;
 
   private final EventLoop loop;
+  private final NetworkNamespace own;
   private final UnderlayWatch underlay;
   private final NodeTunnel tunnel;
   private final Overlays overlays;
@@ -63,22 +73,26 @@ final class NetworkReconciler {
   /** Nodes that this one exchanges images with. Messages name only those that its tasks need. The last used stay. */
   private final Map<String, NetworkNode> imageNodes = new Recent<>(MAX_IMAGE_NODES);
   private Node node = Node.getDefaultInstance();
+  private final Set<Deletion> deletions = new HashSet<>();
+  private boolean restoring;
+  private int foreignChanges;
   private boolean writeScheduled;
   private boolean cleanupScheduled;
   private boolean failed;
   private boolean retryScheduled;
   private Duration retryDelay = FIRST_RETRY;
 
-  NetworkReconciler(EventLoop loop, UnderlayWatch underlay, NodeTunnel tunnel, Overlays overlays, VirtualIps virtualIps,
-      OpenTasks tasks, IngressLeg ingress, UnclaimedLinks unclaimedLinks, Helpers helpers) {
+  NetworkReconciler(EventLoop loop, NetworkNamespace own, UnderlayWatch underlay, NodeTunnel tunnel, Overlays overlays,
+      VirtualIps virtualIps, OpenTasks tasks, IngressLeg ingress, Helpers helpers) {
     this.loop = loop;
+    this.own = own;
     this.underlay = underlay;
     this.tunnel = tunnel;
     this.overlays = overlays;
     this.virtualIps = virtualIps;
     this.tasks = tasks;
     this.ingress = ingress;
-    this.unclaimedLinks = unclaimedLinks;
+    this.unclaimedLinks = new UnclaimedLinks(own);
     this.helpers = helpers;
     this.withdrawals = new Withdrawals(loop);
     this.adoption = new Adoption(loop, this::scheduleWrite);
@@ -207,13 +221,61 @@ final class NetworkReconciler {
     warn(Attempt.count("compare the tunnel", tunnel::repair) + overlays.repair()
         + Attempt.count("compare virtual IPs", virtualIps::repair));
     tasks.repair();
-    Attempt.of("compare the way out of tasks", helpers.outside()::repair);
-    updateIngress();
-    write();
-    attempt("compare published ports", helpers.ports()::repair);
+    repairNode(() -> {
+      updateIngress();
+      write();
+    });
     if (!failed) {
       retryDelay = FIRST_RETRY;
     }
+  }
+
+  /** Repairs what lies in the node's own namespace, where other programs work too. */
+  private void repairNode(Runnable beforePorts) {
+    List<String> restored = new ArrayList<>();
+    attempt("compare the way out of tasks", () -> restored.addAll(helpers.outside().repair(connected())));
+    beforePorts.run();
+    attempt("compare published ports", () -> restored.addAll(helpers.ports().repair()));
+    if (!restored.isEmpty()) {
+      log.warn("another program has changed this node's network; restored: {}", String.join(", ", restored));
+    }
+  }
+
+  private List<OutsideLinks.Connected> connected() {
+    return tasks.all().stream().map(task -> new OutsideLinks.Connected(task.namespace(), task.outside())).toList();
+  }
+
+  /** Takes a report of the kernel. */
+  void deleted(Deletion deletion) {
+    deletions.add(deletion);
+    if (!restoring) {
+      restoring = true;
+      loop.schedule(RESTORE_DELAY, this::restore);
+    }
+  }
+
+  private void restore() {
+    List<Deletion> reported = List.copyOf(deletions);
+    deletions.clear();
+    restoring = !reported.isEmpty();
+    if (restoring) {
+      loop.schedule(RESTORE_PAUSE, this::restore);
+      Attempt.of("restore this node's network", () -> {
+        if (reported.stream().anyMatch(this::isLoss)) {
+          foreignChanges = own.foreignChanges();
+          repairNode(state == ClusterNetworks.NOTHING ? () -> { } : this::updateIngress);
+        }
+      });
+    }
+  }
+
+  /** Most deletions are swarmd's own: rules change with each task, and its interface ends with it. */
+  private boolean isLoss(Deletion deletion) {
+    return switch (deletion) {
+      case Deletion.OfLink(String name) -> name.equals(KernelNames.INGRESS) || helpers.outside().isNeeded(name, connected());
+      case Deletion.OfPacketRules() -> own.foreignChanges() != foreignChanges;
+      case Deletion.Other() -> true;
+    };
   }
 
   /** Reports a running task, which an earlier daemon may have started. */

@@ -72,6 +72,7 @@ public final class NodeNetworks implements TaskNetworks {
   private final Overlays overlays;
   private final OpenTasks tasks;
   private final NetworkReconciler reconciler;
+  private final NetworkNamespace.Watch watch;
   private final NetworkProber prober;
   private final AtomicBoolean closed = new AtomicBoolean();
   private final IngressLeg ingress;
@@ -108,8 +109,8 @@ public final class NodeNetworks implements TaskNetworks {
     this.tasks = new OpenTasks(kernel, names, overlays, virtualIps, helpers,
         new NamespacePool(environment, loop, kernel, overlays, virtualIps, helpers));
     this.ingress = new IngressLeg(own, overlays);
-    this.reconciler = new NetworkReconciler(
-        loop, underlay, tunnel, overlays, virtualIps, tasks, ingress, new UnclaimedLinks(own), helpers);
+    this.reconciler = new NetworkReconciler(loop, own, underlay, tunnel, overlays, virtualIps, tasks, ingress, helpers);
+    this.watch = own.watch(deletion -> loop.execute(() -> reconciler.deleted(deletion)));
   }
 
   @Override
@@ -267,6 +268,11 @@ public final class NodeNetworks implements TaskNetworks {
     });
   }
 
+  /** Returns whether a daemon has left networks of this node on this machine. */
+  public static boolean areLeft(Kernel kernel, String nodeId) {
+    return !kernel.names(new KernelNames(nodeId).nodePrefix()).isEmpty();
+  }
+
   /** Removes everything that was made for this node, which leaves its cluster. Its tasks must have ended. */
   public void erase() {
     onLoop(() -> {
@@ -284,12 +290,13 @@ public final class NodeNetworks implements TaskNetworks {
     if (closed.get()) {
       throw new IllegalStateException("the networks of this node are closed");
     }
-    return Waiting.on(loop, work);
+    return Waiting.whileOpen(CompletableFuture.supplyAsync(work, loop), () -> !closed.get());
   }
 
   @Override
   public void close() {
     if (!closed.getAndSet(true)) {
+      watch.close();
       Waiting.on(loop, () -> {
         reconciler.reset();
         Attempt.of("end names", helpers.names()::close);

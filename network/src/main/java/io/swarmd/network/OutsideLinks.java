@@ -2,6 +2,8 @@ package io.swarmd.network;
 
 import io.swarmd.api.Task;
 import io.swarmd.network.kernel.NetworkNamespace;
+import java.util.Collection;
+import java.util.List;
 
 /**
  * Connects tasks to the world outside the cluster's networks, through a bridge in the node's own namespace. Methods block. They
@@ -29,8 +31,18 @@ public interface OutsideLinks {
   /** Releases the address of a task that has ended. Its namespace may be gone. */
   void detach(String taskId);
 
-  /** Compares the objects that all tasks share with the kernel's state, and repairs them. */
-  default void repair() {}
+  /** A task's namespace with the connection that it should have. */
+  record Connected(NetworkNamespace namespace, OutsideLink link) {}
+
+  /** Repairs what other programs changed. Returns what it has restored, in words for the log. */
+  default List<String> repair(Collection<Connected> tasks) {
+    return List.of();
+  }
+
+  /** Returns whether any of the tasks needs this interface of the node. */
+  default boolean isNeeded(String link, Collection<Connected> tasks) {
+    return false;
+  }
 
   /** Removes the objects that all tasks share, when the node leaves its cluster. */
   void erase();

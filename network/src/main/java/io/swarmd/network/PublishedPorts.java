@@ -5,6 +5,7 @@ import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
 import io.swarmd.network.state.ClusterNetworks;
 import java.util.Collection;
+import java.util.List;
 
 /** Publishes ports on this node. Methods block. */
 public interface PublishedPorts extends AutoCloseable {
@@ -35,8 +36,10 @@ public interface PublishedPorts extends AutoCloseable {
    */
   void apply(ClusterNetworks state, Node node, Collection<LocalTask> tasks);
 
-  /** Repairs what other programs changed. Called once a minute. */
-  default void repair() {}
+  /** Repairs what other programs changed. Returns what it has restored, in words for the log. */
+  default List<String> repair() {
+    return List.of();
+  }
 
   /**
    * Returns a message about what may keep clients from reaching published ports, or an empty string. Thread-safe; does not block.

@@ -5,6 +5,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Runs work on a loop and waits for it. */
@@ -26,16 +27,25 @@ final class Waiting {
 
   /** Waits for work that has already started. Returns its result, or throws its exception. */
   static <T> T until(CompletableFuture<T> done) {
-    try {
-      return done.get(SECONDS, TimeUnit.SECONDS);
-    } catch (ExecutionException failed) {
-      throw failed.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(failed.getCause());
-    } catch (TimeoutException late) {
-      done.cancel(false);
-      throw new IllegalStateException("the networks of this node did not answer within " + SECONDS + " s");
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while waiting for the networks of this node");
+    return whileOpen(done, () -> false);
+  }
+
+  /** The same without a limit while the loop is open: a slow machine is no reason to fail a task. */
+  static <T> T whileOpen(CompletableFuture<T> done, BooleanSupplier isOpen) {
+    while (true) {
+      try {
+        return done.get(SECONDS, TimeUnit.SECONDS);
+      } catch (ExecutionException failed) {
+        throw failed.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(failed.getCause());
+      } catch (TimeoutException late) {
+        if (!isOpen.getAsBoolean()) {
+          done.cancel(false);
+          throw new IllegalStateException("the networks of this node did not answer within " + SECONDS + " s");
+        }
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+        throw new IllegalStateException("interrupted while waiting for the networks of this node");
+      }
     }
   }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * An open handle of a network namespace. Closing it deletes nothing. New interfaces are down. They come up when their
@@ -21,6 +22,12 @@ public interface NetworkNamespace extends AutoCloseable {
 
   /** An exclusive claim of one process in a namespace. It ends when it is closed or the process ends. */
   interface Claim extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  /** A subscription to reports of the kernel. */
+  interface Watch extends AutoCloseable {
     @Override
     void close();
   }
@@ -50,6 +57,12 @@ public interface NetworkNamespace extends AutoCloseable {
 
   /** Returns whether any interface has its peer in another namespace, or sends its traffic through it. */
   boolean leadsTo(NetworkNamespace other);
+
+  /** Adds the route to the subnet of an address again, which the kernel adds only once. Returns whether it was missing. */
+  boolean restoreRoute(LinkAddress address);
+
+  /** Reports deletions of swarmd's objects, also by this process. The listener runs on another thread and must not block. */
+  Watch watch(Consumer<Deletion> listener);
 
   /** Creates a bridge, unless an interface with this name exists. */
   void addBridge(String name);

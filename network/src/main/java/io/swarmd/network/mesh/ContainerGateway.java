@@ -11,9 +11,11 @@ import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.kernel.PolicyRule;
 import io.swarmd.network.kernel.Route;
+import io.swarmd.network.rules.Listing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Gives containers an IPv6 address on swarmd's own bridge when their Docker Engine connects them by IPv4 only, so that published
@@ -30,6 +32,8 @@ final class ContainerGateway {
   private static final String SENT_FROM_HERE = "lo";
 
   private static final String TABLE = "swarmd_containers";
+  /** In each of the two tables. */
+  private static final int RULES = 4;
 
   private final Kernel kernel;
 
@@ -52,15 +56,27 @@ final class ContainerGateway {
     // Removes an interface without its address: either a daemon stopped halfway, or the Engine has disabled IPv6 since.
     container.change(List.of(new Link(GatewayBridge.INSIDE, 0, Optional.empty(), Optional.empty())), List.of());
     GatewayBridge.bringUp(node, List.of(GatewaySubnet.IPV6));
-    if (node.listTable("bridge", TABLE).isEmpty() || node.listTable("ip6", TABLE).isEmpty()) {
+    isolate();
+    int number = GatewayBridge.plugIn(node, node.links(), container, PORT_PREFIX);
+    IpAddress address = GatewaySubnet.address(GatewaySubnet.CONTAINERS, number);
+    configure(container, address);
+    return address;
+  }
+
+  /** Writes the rules that keep containers apart, unless all of them are there. Returns whether any was missing. */
+  boolean isolate() {
+    NetworkNamespace node = kernel.own();
+    boolean missing = Stream.of("bridge", "ip6").anyMatch(family -> Listing.rulesIn(node.listTable(family, TABLE)) != RULES);
+    if (missing) {
       node.filter(none() + rules());
     }
-    int number = GatewayBridge.plugIn(node, node.links(), container, PORT_PREFIX);
+    return missing;
+  }
+
+  static void configure(NetworkNamespace container, IpAddress address) {
     // Engines disable IPv6 on all interfaces except those they give an address.
     container.set("ipv6/conf/" + GatewayBridge.INSIDE + "/disable_ipv6", "0");
-    IpAddress address = GatewaySubnet.address(GatewaySubnet.CONTAINERS, number);
     container.change(List.of(), inside(address));
-    return address;
   }
 
   /** Returns the address and routes inside a container. The prefix has 128 bits, so that all traffic passes through the node. */

@@ -11,10 +11,13 @@ import io.swarmd.network.kernel.KernelObject;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.MacAddress;
+import io.swarmd.network.kernel.NamespaceGone;
+import io.swarmd.network.kernel.Neighbour;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.kernel.Route;
 import io.swarmd.network.overlay.Families;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -107,6 +110,12 @@ public final class GatewayBridge implements OutsideLinks {
       updateBridge(node);
     }
     int number = plugIn(node, links, namespace, PORT_PREFIX);
+    namespace.change(List.of(), inside(number));
+    return subnets.stream().map(subnet -> GatewaySubnet.address(subnet, number)).toList();
+  }
+
+  /** Returns the interface, addresses and routes of the process with this number. */
+  private List<KernelObject> inside(int number) {
     List<KernelObject> inside = new ArrayList<>();
     inside.add(new Link(INSIDE, 0, Optional.empty(), Optional.empty()));
     for (Subnet subnet : subnets) {
@@ -116,8 +125,7 @@ public final class GatewayBridge implements OutsideLinks {
       inside.add(new Route(Route.MAIN, Subnet.parse(subnet.isIpv4() ? "0.0.0.0/0" : "::/0").orElseThrow(),
           Optional.of(GatewaySubnet.address(subnet, 1)), INSIDE));
     }
-    namespace.change(List.of(), inside);
-    return subnets.stream().map(subnet -> GatewaySubnet.address(subnet, number)).toList();
+    return inside;
   }
 
   /** Reads the node's whole network state, which takes longer with more tasks. So this must not run for each task. */
@@ -129,15 +137,98 @@ public final class GatewayBridge implements OutsideLinks {
     }
   }
 
+  /**
+   * The interface on the bridge that leads to a task.
+   *
+   * @param address the task's first address on the bridge
+   */
+  private record Port(Connected task, IpAddress address) {
+
+    static Optional<Port> of(Connected task) {
+      return task.link().addresses().stream()
+          .filter(address -> task.link().gateway().equals(LINK) || GatewaySubnet.CONTAINERS.contains(address)).findFirst()
+          .map(address -> new Port(task, address));
+    }
+
+    boolean isOfProcess() {
+      return task.link().gateway().equals(LINK);
+    }
+
+    int number() {
+      return (int) (address.isIpv4() ? address.ipv4Bits() : address.low()) & 0xffff;
+    }
+
+    String name() {
+      return (isOfProcess() ? PORT_PREFIX : ContainerGateway.PORT_PREFIX) + Integer.toHexString(number());
+    }
+  }
+
+  private static List<Port> ports(Collection<Connected> tasks) {
+    return tasks.stream().flatMap(task -> Port.of(task).stream()).toList();
+  }
+
   @Override
-  public void repair() {
+  public boolean isNeeded(String link, Collection<Connected> tasks) {
+    return link.equals(LINK) || ports(tasks).stream().anyMatch(port -> port.name().equals(link));
+  }
+
+  @Override
+  public List<String> repair(Collection<Connected> tasks) {
+    List<Port> ports = ports(tasks);
     lock.lock();
     try {
-      if (!subnets.isEmpty()) {
-        updateBridge(kernel.own());
+      // The tasks may be those of an earlier daemon, and the bridge must get the subnet that they have.
+      ports.stream().filter(port -> subnets.isEmpty() && port.address().isIpv4()).findFirst().ifPresent(port ->
+          subnets = List.of(Subnet.parse(port.address() + "/16").orElseThrow(), GatewaySubnet.IPV6));
+      if (subnets.isEmpty() && ports.isEmpty()) {
+        return List.of();
       }
+      List<String> restored = new ArrayList<>();
+      if (ports.stream().anyMatch(port -> !port.isOfProcess()) && containers.isolate()) {
+        restored.add("the rules that isolate containers");
+      }
+      Set<KernelObject> present = kernel.own().read();
+      if (restoreBridge(present)) {
+        restored.add("the bridge " + LINK);
+      }
+      Set<String> plugged = present.stream().filter(Link.class::isInstance).map(Link.class::cast)
+          .filter(link -> link.bridge().equals(Optional.of(LINK))).map(Link::name).collect(Collectors.toSet());
+      ports.stream().filter(port -> !plugged.contains(port.name()) && restorePort(port))
+          .forEach(port -> restored.add("the interface " + port.name()));
+      return restored;
     } finally {
       lock.unlock();
+    }
+  }
+
+  private boolean restoreBridge(Set<KernelObject> present) {
+    NetworkNamespace node = kernel.own();
+    List<Subnet> all = subnets.isEmpty() ? List.of(GatewaySubnet.IPV6) : subnets;
+    List<LinkAddress> wanted = bridge(all).stream()
+        .filter(address -> address.address().isIpv4() || Families.ofThisMachine().ipv6()).toList();
+    if (!isUp(present) || !present.containsAll(wanted)) {
+      bringUp(node, all);
+      return true;
+    }
+    return !wanted.stream().filter(node::restoreRoute).toList().isEmpty();
+  }
+
+  /** Returns false if the task's namespace is gone, as it is shortly before a container's end is known. */
+  private boolean restorePort(Port port) {
+    NetworkNamespace node = kernel.own();
+    NetworkNamespace task = port.task().namespace();
+    try {
+      plugIn(node, task, port.name());
+      if (port.isOfProcess()) {
+        task.change(List.of(), inside(port.number()));
+      } else {
+        ContainerGateway.configure(task, port.address());
+      }
+      // A new interface has another MAC address than the node has cached.
+      node.change(port.task().link().addresses().stream().map(address -> new Neighbour(LINK, address, MAC)).toList(), List.of());
+      return true;
+    } catch (NamespaceGone ended) {
+      return false;
     }
   }
 
@@ -148,11 +239,14 @@ public final class GatewayBridge implements OutsideLinks {
    */
   static int plugIn(NetworkNamespace node, Set<Link> links, NetworkNamespace task, String prefix) {
     int number = free(links, prefix);
-    String port = prefix + Integer.toHexString(number);
+    plugIn(node, task, prefix + Integer.toHexString(number));
+    return number;
+  }
+
+  private static void plugIn(NetworkNamespace node, NetworkNamespace task, String port) {
     node.addVeth(port, task, INSIDE, MTU);
     node.change(List.of(), List.of(new Link(port, 0, Optional.empty(), Optional.of(LINK))));
     node.reflect(port);
-    return number;
   }
 
   static void bringUp(NetworkNamespace node, List<Subnet> subnets) {
@@ -168,8 +262,8 @@ public final class GatewayBridge implements OutsideLinks {
   }
 
   /** Returns the addresses of the bridge. */
-  private static List<KernelObject> bridge(List<Subnet> subnets) {
-    return subnets.stream().<KernelObject>map(subnet ->
+  private static List<LinkAddress> bridge(List<Subnet> subnets) {
+    return subnets.stream().map(subnet ->
         new LinkAddress(LINK, GatewaySubnet.address(subnet, 1), subnet.prefixLength())).toList();
   }
 

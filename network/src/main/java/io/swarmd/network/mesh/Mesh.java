@@ -14,6 +14,7 @@ import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.rules.RuleTable;
 import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.state.PortKey;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,8 +27,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Publishes ports by writing packet rules and routes to this node's kernel. The rules are computed by the pure classes of this
@@ -36,7 +35,6 @@ import org.slf4j.LoggerFactory;
 public final class Mesh implements PublishedPorts {
 
   static final String INGRESS_LINK = "swarmd-ingress";
-  private static final Logger log = LoggerFactory.getLogger(Mesh.class);
 
   private final ReservedPorts reservedPorts;
   private final HostPorts hostPorts;
@@ -134,17 +132,18 @@ public final class Mesh implements PublishedPorts {
   }
 
   @Override
-  public void repair() {
-    locked(() -> {
+  public List<String> repair() {
+    return locked(() -> {
+      List<String> restored = new ArrayList<>();
       if (topology.isPresent()) {
-        topology = Optional.empty();
-        write();
         if (rules.repair()) {
-          log.warn("the rules of published ports were not as written and have been mended");
+          restored.add("the rules of published ports");
         }
+        gateways = routing.repair(topology.get(), restored);
+        write();
         senders.compare();
       }
-      return null;
+      return restored;
     });
   }
 
@@ -208,6 +207,8 @@ public final class Mesh implements PublishedPorts {
     apply(ClusterNetworks.NOTHING, Node.getDefaultInstance(), List.of());
     locked(() -> {
       rules.erase();
+      routing.erase();
+      topology = Optional.empty();
       return null;
     });
   }

@@ -1,5 +1,6 @@
 package io.swarmd.network.mesh;
 
+import io.swarmd.agent.system.ProgramOutput;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.network.kernel.KernelObject;
 import io.swarmd.network.kernel.KernelRefusal;
@@ -10,7 +11,7 @@ import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.kernel.PolicyRule;
 import io.swarmd.network.kernel.Route;
 import io.swarmd.network.overlay.EngineAddresses;
-import java.io.IOException;
+import io.swarmd.network.overlay.Families;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -18,7 +19,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a node needs besides packet rules to forward traffic of published ports: routes for the answers, kernel settings, bridge
- * ports in hairpin mode, and rules that Docker Engine does not drop the traffic. It reads the node's whole network state, so it
+ * ports in hairpin mode, and rules that no firewall drops the traffic. It reads the node's whole network state, so it
  * runs only at the start, when {@link IngressTopology} changes, and for comparisons.
  */
 final class MeshRouting {
@@ -34,34 +34,64 @@ final class MeshRouting {
   private static final Logger log = LoggerFactory.getLogger(MeshRouting.class);
 
   private final NetworkNamespace node;
-  private final DockerForwarding docker = new DockerForwarding();
+  private final ForwardChain firewall;
   private final DockerTable dockerTable;
   private Set<String> hairpinPorts = Set.of();
+  /** The bridges for which the firewall has rules. */
+  private Set<String> allowed = Set.of();
 
   MeshRouting(NetworkNamespace node) {
     this.node = node;
+    this.firewall = new ForwardChain(ProgramOutput::of);
     this.dockerTable = new DockerTable(node);
   }
 
   /** Writes what is missing, and returns the current bridges. */
   Gateways apply(IngressTopology around) {
+    return write(around, false, new ArrayList<>());
+  }
+
+  /** The same for a topology that was applied before. Adds what was missing to the list. */
+  Gateways repair(IngressTopology around, List<String> restored) {
+    return write(around, true, restored);
+  }
+
+  private Gateways write(IngressTopology around, boolean isRepair, List<String> written) {
     Set<KernelObject> present = node.read();
     Gateways gateways = Gateways.of(around.gateways(), present);
-    route(new EntryRoutes(around.self(), around.peers(), gateways.links(), around.engines()).wanted(), present);
+    Set<KernelObject> wanted = new EntryRoutes(around.self(), around.peers(), gateways.links(), around.engines()).wanted();
+    if (route(wanted, present) || isRepair && !wanted.stream().filter(LinkAddress.class::isInstance)
+        .filter(address -> node.restoreRoute((LinkAddress) address)).toList().isEmpty()) {
+      written.add("the routes to other nodes");
+    }
     gateways.ports().stream().filter(port -> !hairpinPorts.contains(port)).forEach(node::reflect);
     hairpinPorts = gateways.ports();
-    Forwarding.enable(node, present, gateways.links(), around.self().isPresent());
-    docker.allow(gateways.links());
-    dockerTable.allow(gateways.links());
+    if (Forwarding.enable(node, present, gateways.links(), around.self().isPresent())) {
+      written.add("IP forwarding");
+    }
+    boolean isDue = isRepair || !gateways.links().equals(allowed);
+    boolean inChain = isDue && firewall.allow(gateways.links());
+    if (dockerTable.allow(gateways.links()) || inChain) {
+      written.add("the rules in the firewall's forward chain");
+    }
+    allowed = gateways.links();
     return gateways;
+  }
+
+  /** Takes swarmd's rules out of the chains of other programs. */
+  void erase() {
+    firewall.erase();
+    dockerTable.erase();
+    allowed = Set.of();
   }
 
   /** Returns a message about firewall rules that may drop traffic to published ports, or an empty string. */
   String obstacle() {
-    return Stream.of(docker.obstacle(), dockerTable.obstacle()).filter(words -> !words.isEmpty()).findFirst().orElse("");
+    return Stream.of(firewall.obstacle(), dockerTable.obstacle()).filter(words -> !words.isEmpty()).findFirst().orElse("");
   }
 
-  private void route(Set<KernelObject> wanted, Set<KernelObject> present) {
+  /** Returns whether anything was missing that this machine can have. */
+  private boolean route(Set<KernelObject> wanted, Set<KernelObject> present) {
     List<KernelObject> spent =
         present.stream().filter(EntryRoutes::isOurs).filter(ours -> !wanted.contains(ours)).toList();
     List<KernelObject> missing = new ArrayList<>(wanted);
@@ -70,97 +100,13 @@ final class MeshRouting {
     if (!spent.isEmpty() || !missing.isEmpty()) {
       node.change(spent, missing);
     }
-  }
-
-  /**
-   * Docker Engine drops forwarded traffic unless a rule accepts it. It provides the chain DOCKER-USER for such rules and manages
-   * it with iptables, so iptables must write them.
-   */
-  private static final class DockerForwarding {
-
-    private static final String CHAIN = "DOCKER-USER";
-    private static final int LIMIT_SECONDS = 10;
-    private static final List<String> PROGRAMS = List.of("iptables", "ip6tables");
-    private static final long LOOK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-    private Set<String> allowed = Set.of();
-    private long looked;
-    private volatile String obstacle = "";
-
-    /**
-     * Accepts traffic of published ports and of processes. Does nothing without Docker's chain. From time to time the rules are
-     * checked again in the background, since iptables may have to wait for its lock.
-     */
-    void allow(Set<String> gateways) {
-      if (!gateways.equals(allowed)) {
-        write(gateways);
-        allowed = Set.copyOf(gateways);
-      } else if (System.nanoTime() - looked > LOOK_AGAIN_NANOS) {
-        Thread.ofVirtual().start(() -> write(gateways));
-      } else {
-        return;
-      }
-      looked = System.nanoTime();
-    }
-
-    /** Returns the command that failed, which means that Docker Engine drops traffic to published ports, or an empty string. */
-    String obstacle() {
-      return obstacle;
-    }
-
-    private void write(Set<String> gateways) {
-      List<String> refused = new ArrayList<>();
-      for (String program : PROGRAMS) {
-        if (succeeds(List.of(program, "-w", "-n", "-L", CHAIN))) {
-          rules(gateways).stream().filter(rule -> !succeeds(command(program, "-C", rule)))
-              .map(rule -> command(program, "-I", rule)).filter(command -> !succeeds(command))
-              .forEach(command -> refused.add(String.join(" ", command)));
-        }
-      }
-      refused.forEach(command -> log.warn("published ports may not answer on this node: \"{}\" fails", command));
-      obstacle = refused.isEmpty() ? "" : "\"" + refused.getFirst() + "\" fails";
-    }
-
-    static List<List<String>> rules(Set<String> gateways) {
-      List<List<String>> rules = new ArrayList<>();
-      rules.add(List.of("-i", Mesh.INGRESS_LINK, "-j", "ACCEPT"));
-      rules.add(List.of("-o", Mesh.INGRESS_LINK, "-j", "ACCEPT"));
-      rules.add(List.of("-i", GatewayBridge.LINK, "-j", "ACCEPT"));
-      rules.add(List.of(
-          "-o", GatewayBridge.LINK, "-m", "conntrack", "--ctstate", "RELATED,ESTABLISHED", "-j", "ACCEPT"));
-      gateways.stream().sorted().forEach(gateway ->
-          rules.add(List.of("-o", gateway, "-m", "conntrack", "--ctstate", "DNAT", "-j", "ACCEPT")));
-      return rules;
-    }
-
-    private static List<String> command(String program, String verb, List<String> rule) {
-      List<String> command = new ArrayList<>(List.of(program, "-w", verb, CHAIN));
-      command.addAll(rule);
-      return command;
-    }
-
-    private static boolean succeeds(List<String> command) {
-      try {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
-        if (process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
-          return process.exitValue() == 0;
-        }
-        process.destroyForcibly();
-        return false;
-      } catch (IOException missing) {
-        return false;
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-        return false;
-      }
-    }
+    return !missing.isEmpty() && (Families.ofThisMachine().ipv6() || node.read().stream().anyMatch(missing::contains));
   }
 
   /**
    * The table of a Docker Engine with {@code "firewall-backend": "nftables"}. It drops forwarded traffic like other Engines, but
    * has no chain for other programs' rules. So swarmd's rules go before Docker's own. They disappear when the Engine creates its
-   * table again, and return with the next comparison.
+   * table again, and are then written again.
    */
   private static final class DockerTable {
 
@@ -170,13 +116,15 @@ final class MeshRouting {
 
     private final NetworkNamespace node;
     private volatile String refusal = "";
+    private boolean jumpsAdded;
 
     DockerTable(NetworkNamespace node) {
       this.node = node;
     }
 
-    /** Accepts traffic of published ports and of processes. Does nothing without Docker's table. */
-    void allow(Set<String> gateways) {
+    /** Accepts traffic of published ports and of processes. Does nothing without Docker's table. Returns whether it had to. */
+    boolean allow(Set<String> gateways) {
+      jumpsAdded = false;
       String refused = Stream.of(Family.values()).map(family -> refusal(family, gateways)).filter(words -> !words.isEmpty())
           .findFirst().orElse("");
       if (!refused.isEmpty() && !refused.equals(refusal)) {
@@ -184,6 +132,16 @@ final class MeshRouting {
             + " of ours: {}", TABLE, refused);
       }
       refusal = refused;
+      return jumpsAdded;
+    }
+
+    /** Leaves an empty chain, which goes with the Engine's next start. */
+    void erase() {
+      for (Family family : Family.values()) {
+        if (node.listTable(family.table(), TABLE).contains('"' + OURS + '"')) {
+          node.filter("flush chain " + family.table() + " " + TABLE + " " + OURS + "\n");
+        }
+      }
     }
 
     /** Returns why the table drops traffic to published ports, or an empty string when it does not. */
@@ -196,7 +154,9 @@ final class MeshRouting {
       try {
         String listed = node.listTable(family.table(), TABLE);
         if (listed.contains('"' + FORWARDED + '"')) {
-          node.filter(rules(family, gateways, listed.matches("(?s).*\"target\": *\"" + OURS + "\".*")));
+          boolean asked = listed.matches("(?s).*\"target\": *\"" + OURS + "\".*");
+          node.filter(rules(family, gateways, asked));
+          jumpsAdded |= !asked;
         }
         return "";
       } catch (KernelRefusal refusal) {
@@ -278,6 +238,7 @@ final class MeshRouting {
   /** The kernel settings that let a node forward traffic between its tasks, other nodes and the outside world. */
   private static final class Forwarding {
 
+    private static final String IPV4 = "ipv4/ip_forward";
     private static final String IPV6 = "ipv6/conf/all/forwarding";
     private static final String LOOSE = "2";
 
@@ -286,17 +247,20 @@ final class MeshRouting {
     /**
      * @param present the node's network state
      * @param ingress whether the node has its interface in the ingress network
+     * @return whether forwarding was off
      */
-    static void enable(NetworkNamespace node, Collection<KernelObject> present, Set<String> gateways, boolean ingress) {
+    static boolean enable(NetworkNamespace node, Collection<KernelObject> present, Set<String> gateways, boolean ingress) {
       Set<String> links = new HashSet<>(gateways);
       if (ingress) {
         links.add(Mesh.INGRESS_LINK);
       }
       if (links.isEmpty()) {
-        return;
+        return false;
       }
-      node.set("ipv4/ip_forward", "1");
+      boolean wasOff = node.setting(IPV4).equals("0");
+      node.set(IPV4, "1");
       if (node.setting(IPV6).equals("0")) {
+        wasOff = true;
         present.stream().filter(Link.class::isInstance).forEach(link -> keepRouter(node, ((Link) link).name()));
         node.set(IPV6, "1");
       }
@@ -307,6 +271,7 @@ final class MeshRouting {
         node.set("ipv4/conf/" + link + "/rp_filter", LOOSE);
         node.set("ipv4/conf/" + link + "/route_localnet", "1");
       }
+      return wasOff;
     }
 
     /** Keeps accepting router advertisements. By default, a machine that forwards IPv6 ignores them. */

@@ -32,6 +32,11 @@ public record Listing(Map<IpAddress, Long> addresses, long chains, long rules) {
     return wanted.chains == there.chains && wanted.rules == there.rules;
   }
 
+  /** Counts the rules in a listing of nft. */
+  public static long rulesIn(String listed) {
+    return LISTED_RULE.matcher(listed).results().count();
+  }
+
   private static Listing of(RuleTable table) {
     Stream<String> words = Stream.concat(
         table.dispatches().values().stream().flatMap(dispatch -> dispatch.chains().keySet().stream()),
@@ -42,7 +47,7 @@ public record Listing(Map<IpAddress, Long> addresses, long chains, long rules) {
 
   private static Listing of(String listed) {
     return new Listing(addresses(LISTED_ADDRESS.matcher(listed).results().map(found -> found.group(1))),
-        LISTED_CHAIN.matcher(listed).results().count(), LISTED_RULE.matcher(listed).results().count());
+        LISTED_CHAIN.matcher(listed).results().count(), rulesIn(listed));
   }
 
   private static Map<IpAddress, Long> addresses(Stream<String> words) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -41,6 +42,16 @@ public final class FakeNamespace implements NetworkNamespace {
   FakeNamespace(Path path, Predicate<FakeNamespace> endsWhenClosed) {
     this.path = path;
     this.endsWhenClosed = endsWhenClosed;
+  }
+
+  @Override
+  public boolean restoreRoute(LinkAddress address) {
+    return false;
+  }
+
+  @Override
+  public Watch watch(Consumer<Deletion> listener) {
+    return () -> { };
   }
 
   @Override

@@ -186,7 +186,7 @@ class MeshUpkeepTest extends MeshMachines {
     own.change(List.copyOf(whole), List.of());
     assertThat(bridge(own)).isEmpty();
 
-    machine.gateway().repair();
+    assertThat(machine.gateway().repair(List.of())).containsExactly("the bridge swarmd-gw");
     assertThat(bridge(own)).isEqualTo(whole);
 
     own.change(List.of(new Link(GatewayBridge.LINK, 0, Optional.empty(), Optional.empty())), List.of());

@@ -135,7 +135,7 @@ final class Links {
     return new Message(type, flags).bytes(Family.ANY, 0, 0, 0).integers(index, up, up);
   }
 
-  private static Found read(ByteBuffer body) {
+  static Found read(ByteBuffer body) {
     Attributes attributes = new Attributes(body, HEADER_BYTES);
     String name = attributes.text(IFLA_IFNAME).orElseThrow();
     Link link = new Link(name, attributes.integer(IFLA_MTU), attributes.mac(IFLA_ADDRESS), Optional.empty());

@@ -3,9 +3,11 @@ package io.swarmd.network.kernel.linux;
 import io.swarmd.agent.system.SystemCalls;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.port.PortNumber;
+import io.swarmd.network.kernel.Deletion;
 import io.swarmd.network.kernel.KernelObject;
 import io.swarmd.network.kernel.KernelRefusal;
 import io.swarmd.network.kernel.Link;
+import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.MapEntry;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.kernel.Vxlan;
@@ -29,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -137,6 +140,16 @@ final class LinuxNamespace implements NetworkNamespace {
   public boolean leadsTo(NetworkNamespace other) {
     LinuxNamespace there = (LinuxNamespace) other;
     return use(() -> there.use(() -> LinkTargets.leadTo(route, there.file.descriptor())));
+  }
+
+  @Override
+  public boolean restoreRoute(LinkAddress address) {
+    return use(() -> Routes.restore(address, route));
+  }
+
+  @Override
+  public Watch watch(Consumer<Deletion> listener) {
+    return new DeletionWatch(this, () -> use(() -> Links.all(route).values()), listener);
   }
 
   @Override

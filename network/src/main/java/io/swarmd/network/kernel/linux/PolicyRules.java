@@ -16,6 +16,8 @@ final class PolicyRules {
   private static final int FRA_FWMARK = 10;
   private static final int FRA_TABLE = 15;
   private static final int FRA_FWMASK = 16;
+  private static final int FRA_PROTOCOL = 21;
+  private static final byte KERNEL = 2;
   private static final int TO_TABLE = 1;
 
   private PolicyRules() {}
@@ -37,12 +39,14 @@ final class PolicyRules {
    * added.
    */
   static List<Request> put(PolicyRule rule, Lookup lookup) {
-    Request put = Request.of(
-        message(NEW, Message.ACKNOWLEDGE | Message.CREATE | Message.EXCLUSIVE, rule), Errno.EEXIST);
+    // systemd-networkd deletes all rules that it does not know, except those of the kernel.
+    Stream<Request> put = lookup.rules().contains(rule) ? Stream.of() : Stream.of(Request.of(
+        message(NEW, Message.ACKNOWLEDGE | Message.CREATE | Message.EXCLUSIVE, rule).attribute(FRA_PROTOCOL, new byte[] {KERNEL}),
+        Errno.EEXIST));
     Stream<Request> others = lookup.rules().stream()
         .filter(other -> other.table() != rule.table() && withTable(other, rule.table()).equals(rule))
         .flatMap(other -> remove(other).stream());
-    return Stream.concat(Stream.of(put), others).toList();
+    return Stream.concat(put, others).toList();
   }
 
   static List<Request> remove(PolicyRule rule) {

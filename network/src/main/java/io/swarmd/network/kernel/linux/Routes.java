@@ -2,6 +2,7 @@ package io.swarmd.network.kernel.linux;
 
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.Route;
 import io.swarmd.network.kernel.linux.Links.Found;
 import java.nio.ByteBuffer;
@@ -19,11 +20,14 @@ final class Routes {
   private static final int RTA_DST = 1;
   private static final int RTA_OIF = 4;
   private static final int RTA_GATEWAY = 5;
+  private static final int RTA_PRIORITY = 6;
   private static final int RTA_METRICS = 8;
   private static final int RTA_TABLE = 15;
   private static final int RTAX_MTU = 2;
   private static final int UNICAST = 1;
+  private static final int KERNEL = 2;
   private static final int STATIC = 4;
+  private static final int IPV6_METRIC = 256;
   private static final int SCOPE_ANYWHERE = 0;
   private static final int SCOPE_LINK = 253;
   private static final int SCOPE_NOT_SAID = 255;
@@ -49,6 +53,17 @@ final class Routes {
     int scope = route.via().isPresent() || !route.destination().isIpv4() ? SCOPE_ANYWHERE : SCOPE_LINK;
     return List.of(Request.of(
         message(NEW, Message.ACKNOWLEDGE | Message.CREATE | Message.REPLACE, route, scope, lookup)));
+  }
+
+  /** Adds the route that the kernel made for an address, unless it exists. Returns whether it was added. */
+  static boolean restore(LinkAddress address, NetlinkSocket socket) {
+    Subnet subnet = Subnet.parse(address.address() + "/" + address.prefixLength()).orElseThrow();
+    Message message = new Message(NEW, Message.ACKNOWLEDGE | Message.CREATE | Message.EXCLUSIVE)
+        .bytes(Family.of(subnet.base()), subnet.prefixLength(), 0, 0, 0, KERNEL, subnet.isIpv4() ? SCOPE_LINK : SCOPE_ANYWHERE,
+            UNICAST).integers(0)
+        .attribute(RTA_TABLE, Route.MAIN).attribute(RTA_OIF, new Lookup(socket).index(address.link()))
+        .attribute(RTA_DST, subnet.base()).attribute(RTA_PRIORITY, subnet.isIpv4() ? 0 : IPV6_METRIC);
+    return socket.get(message, data -> { }).errno() == 0;
   }
 
   static List<Request> remove(Route route, Lookup lookup) {

@@ -1,0 +1,36 @@
+package io.swarmd.agent.system;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Runs a short program of the machine, such as iptables. */
+public final class ProgramOutput {
+
+  private static final int LIMIT_SECONDS = 30;
+
+  private ProgramOutput() {}
+
+  /** Returns what the program printed, in English. Empty if it is not installed, fails, or does not end in time. */
+  public static Optional<String> of(List<String> command) {
+    ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
+    builder.environment().put("LC_ALL", "C");
+    try {
+      Process process = builder.start();
+      process.onExit().orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS).exceptionally(_ -> process.destroyForcibly());
+      process.getOutputStream().close();
+      try (InputStream output = process.getInputStream()) {
+        String text = new String(output.readAllBytes(), StandardCharsets.UTF_8);
+        return process.waitFor() == 0 ? Optional.of(text) : Optional.empty();
+      }
+    } catch (IOException missing) {
+      return Optional.empty();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,14 @@
+package io.swarmd.network.kernel;
+
+/** A report of the kernel that something of swarmd was deleted or switched off, by any program. */
+public sealed interface Deletion {
+
+  /** An interface was deleted, set down or taken from its bridge, or it lost an address or a route. */
+  record OfLink(String name) implements Deletion {}
+
+  /** Packet rules were deleted, or a firewall has changed what is forwarded. */
+  record OfPacketRules() implements Deletion {}
+
+  /** A routing rule was deleted, forwarding was switched off, or reports were lost. */
+  record Other() implements Deletion {}
+}

@@ -1,0 +1,70 @@
+package io.swarmd.network.mesh;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class ForwardChainTest {
+
+  private static final Set<String> BRIDGES = Set.of("swarmd-gw", "docker_gwbridge");
+
+  /** By program and chain. */
+  private final Map<String, List<String>> chains = new HashMap<>();
+  private final ForwardChain rules = new ForwardChain(this::iptables);
+  private boolean refusing;
+
+  private Optional<String> iptables(List<String> command) {
+    List<String> chain = chains.get(command.getFirst() + " " + command.get(3));
+    String rule = "-A " + String.join(" ", command.subList(3, command.size()));
+    return Optional.ofNullable(chain).filter(_ -> switch (command.get(2)) {
+      case "-I" -> !refusing && chain.add(rule);
+      case "-D" -> chain.remove(rule);
+      default -> true;
+    }).map(lines -> String.join("\n", lines));
+  }
+
+  private List<String> chain(String name, String first) {
+    chains.put(name, new ArrayList<>(List.of(first)));
+    return chains.get(name);
+  }
+
+  @Test
+  void rulesGoToDockersChainOrElseToAForwardChainThatDrops() {
+    List<String> docker = chain("iptables DOCKER-USER", "-N DOCKER-USER");
+    List<String> forward = chain("iptables FORWARD", "-P FORWARD DROP");
+    List<String> forward6 = chain("ip6tables FORWARD", "-P FORWARD DROP");
+
+    assertThat(rules.allow(BRIDGES)).isTrue();
+    assertThat(rules.allow(BRIDGES)).isFalse();
+    assertThat(docker).hasSize(7).contains("-A DOCKER-USER -o docker_gwbridge -m conntrack --ctstate DNAT -j ACCEPT");
+    assertThat(forward).hasSize(1);
+    assertThat(forward6).hasSize(7).contains("-A FORWARD -i swarmd-gw -j ACCEPT");
+
+    new ForwardChain(this::iptables).erase();
+    assertThat(List.of(docker, forward6)).allMatch(lines -> lines.size() == 1);
+  }
+
+  @Test
+  void aChainThatDropsNothingIsLeftAlone() {
+    List<String> forward = chain("iptables FORWARD", "-P FORWARD ACCEPT");
+    assertThat(rules.allow(BRIDGES)).isFalse();
+    assertThat(forward).hasSize(1);
+  }
+
+  @Test
+  void aRefusalIsAnObstacleUntilTheRuleIsTaken() {
+    chain("iptables FORWARD", "-P FORWARD DROP");
+    refusing = true;
+    rules.allow(BRIDGES);
+    assertThat(rules.obstacle()).isEqualTo("\"iptables -w -I FORWARD -i swarmd-ingress -j ACCEPT\" fails");
+    refusing = false;
+    rules.allow(BRIDGES);
+    assertThat(rules.obstacle()).isEmpty();
+  }
+}
