@@ -1,5 +1,6 @@
 package io.swarmd.agent.process;
 
+import io.swarmd.api.ResourceRequirements;
 import io.swarmd.api.Resources;
 import java.io.File;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -41,6 +43,25 @@ sealed interface Cgroups {
    */
   default List<Path> createForCounters(String taskId) {
     return List.of();
+  }
+
+  /**
+   * Limits the swap of a task whose groups exist, where the kernel counts swap. As for containers, it is as large as the memory
+   * limit unless the task says otherwise.
+   */
+  default void limitSwap(String taskId, ResourceRequirements resources) throws IOException {
+    long memory = resources.getLimits().getMemoryBytes();
+    long swap = resources.hasSwapBytes() ? resources.getSwapBytes().getValue() : memory;
+    if (memory <= 0 || swap < 0) {
+      return;
+    }
+    for (Path entrance : procsFiles(taskId)) {
+      for (var limit : Map.of("memory.swap.max", swap, "memory.memsw.limit_in_bytes", memory + swap).entrySet()) {
+        if (Files.exists(entrance.resolveSibling(limit.getKey()))) {
+          Files.writeString(entrance.resolveSibling(limit.getKey()), limit.getValue().toString());
+        }
+      }
+    }
   }
 
   /** The directories that hold the groups of all tasks. */

@@ -16,6 +16,7 @@ import io.swarmd.api.Task;
 import io.swarmd.model.container.NodeDevices;
 import io.swarmd.model.expansion.PayloadTemplates;
 import io.swarmd.model.volume.ClusterMount;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -157,6 +158,25 @@ public final class ProcessExecutor implements TaskExecutor {
     } catch (IOException failure) {
       log.error("records of earlier tasks in {} cannot be read: {}", directory, failure.getMessage());
     }
+  }
+
+  /** Whether a directory has records of tasks, which may still run. */
+  public static boolean hasTasks(Path directory) {
+    return Stream.ofNullable(directory.toFile().listFiles(File::isDirectory)).anyMatch(tasks -> tasks.length > 0);
+  }
+
+  /** Stops and deletes all tasks that an earlier daemon left, and waits for that. */
+  public void removeAll() throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      entries.filter(Files::isDirectory)
+          .map(task -> CompletableFuture.runAsync(() -> removeForgotten(new TaskDirectory(task)), blocking)).toList()
+          .forEach(CompletableFuture::join);
+    }
+  }
+
+  /** Whether this process can enforce the limits of tasks. */
+  public static boolean canLimit() {
+    return Signals.isRoot() && Cgroups.at(CGROUPS).areAvailable();
   }
 
   /** Stops and deletes a task whose removal was interrupted. */

@@ -137,7 +137,9 @@ final class ProcessLaunch {
     }
     boolean oneMore = spec.processesMax() > 0 && context.namespaces().available();
     // The shell that runs the namespaces does not count as a process of the task.
-    return context.cgroups().create(taskId, spec.limits(), spec.processesMax() + (oneMore ? 1 : 0));
+    List<Path> entrances = context.cgroups().create(taskId, spec.limits(), spec.processesMax() + (oneMore ? 1 : 0));
+    context.cgroups().limitSwap(taskId, spec.task().getSpec().getResources());
+    return entrances;
   }
 
   /** Starts the process unless it was started before. Returns the shell that waits for it. */

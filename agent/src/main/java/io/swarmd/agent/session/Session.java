@@ -77,11 +77,12 @@ final class Session {
     this.connections = connections;
   }
 
-  void open(NodeDescription description, String lastSessionId) {
+  /** @param limit for the first message */
+  void open(NodeDescription description, String lastSessionId, Duration limit) {
     id = lastSessionId;
     SessionRequest request =
         SessionRequest.newBuilder().setDescription(description).setSessionId(lastSessionId).build();
-    answerTimer = failAfter(times.answer(), "session initiation timed out");
+    answerTimer = failAfter(limit, "session initiation timed out");
     client.session(request, new AnswerObserver<>(loop, this::received, this::streamEnded));
   }
 

@@ -101,6 +101,8 @@ public final class SessionLoop implements Session.Listener {
   /** The number of the look whose outcome is known. An earlier one that takes longer says what is no longer so. */
   private long latestLook;
   private Timer describeTimer = () -> {};
+  /** How many sessions since the last good one had no first message in time. */
+  private int timeouts;
   private boolean announced;
   private boolean everRegistered;
   private boolean closed;
@@ -156,7 +158,7 @@ public final class SessionLoop implements Session.Listener {
     Session opened = new Session(loop, times, client, owner, networks, connectionRequests, this);
     session = Optional.of(opened);
     reported = description;
-    opened.open(description, lastSessionId);
+    opened.open(description, lastSessionId, times.firstAnswer(timeouts));
   }
 
   @Override
@@ -170,6 +172,7 @@ public final class SessionLoop implements Session.Listener {
       announced = true;
       everRegistered = true;
       backoff = Backoff.NONE;
+      timeouts = 0;
       log.info("registered with a manager");
       owner.registered();
       loop.execute(this::reportIfChanged);
@@ -193,6 +196,7 @@ public final class SessionLoop implements Session.Listener {
 
   private void sessionLost(Status failure) {
     session = Optional.empty();
+    timeouts += !announced && failure.getCode() == Status.Code.DEADLINE_EXCEEDED ? 1 : 0;
     reports.undelivered();
     log.info("no session with a manager: {}", ConnectionFailure.reason(failure));
     Optional<RuntimeException> end = owner.sessionFailed(failure, everRegistered);

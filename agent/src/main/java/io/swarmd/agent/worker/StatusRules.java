@@ -8,6 +8,7 @@ import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.loop.FailureCause;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import java.time.Instant;
 import java.util.Optional;
@@ -50,6 +51,10 @@ final class StatusRules {
 
   /** The status after a controller was created: a new task becomes accepted, others keep their state. */
   static TaskStatus resolved(TaskStatus before) {
+    if (before.getState() == TaskState.RUNNING && before.getMessage().equals(TaskStates.STOPPING_MESSAGE)) {
+      // The daemon was killed before it stopped the task, which must get connections again.
+      return before.toBuilder().setMessage(TaskRunner.Operation.START.message()).build();
+    }
     return before.getState().getNumber() < TaskState.ACCEPTED.getNumber()
         ? moved(before, TaskState.ACCEPTED, "accepted")
         : before;

@@ -7,6 +7,7 @@ import io.swarmd.api.TaskStatus;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Timer;
 import io.swarmd.model.task.TaskName;
+import io.swarmd.model.task.TaskStates;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -215,9 +216,14 @@ final class TaskRunner {
     if (task.getStatus().getState().getNumber() > TaskState.RUNNING.getNumber()) {
       return CompletableFuture.completedFuture(null);
     }
+    TaskStatus before = task.getStatus();
+    if (before.getState() == TaskState.RUNNING) {
+      // The managers then take it out of its networks, and a task in networks waits for that.
+      settle(before.toBuilder().setMessage(TaskStates.STOPPING_MESSAGE).build(), Optional.empty());
+    }
     return callSafely(Operation.SHUTDOWN).handleAsync((nothing, failure) -> {
       String error = failure == null ? "the node was stopped" : "the node was stopped: " + StatusRules.text(failure);
-      settle(StatusRules.ended(task.getStatus(), error), Optional.empty());
+      settle(StatusRules.ended(before, error), Optional.empty());
       return null;
     }, context.loop());
   }

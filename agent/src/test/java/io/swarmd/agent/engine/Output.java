@@ -6,7 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /** The exit code of a command and its output, with both streams combined. */
 public record Output(int exitCode, String text) {
@@ -20,12 +20,17 @@ public record Output(int exitCode, String text) {
 
   /** Runs a command with input. A command that does not end in time is killed and counts as failed. */
   public static Output of(ProcessBuilder command, byte[] input) {
+    return of(command, input, Duration.ofSeconds(COMMAND_SECONDS));
+  }
+
+  /** The same with another limit. */
+  public static Output of(ProcessBuilder command, byte[] input, Duration limit) {
     try {
       Path written = Files.createTempFile("command", ".out");
       try {
         Process process = command.redirectErrorStream(true).redirectOutput(written.toFile()).start();
         feed(process, input);
-        if (!process.waitFor(COMMAND_SECONDS, TimeUnit.SECONDS)) {
+        if (!process.waitFor(limit)) {
           process.destroyForcibly();
           throw new IllegalStateException("does not end: " + command.command());
         }

@@ -2,6 +2,8 @@ package io.swarmd.agent.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Int64Value;
+import io.swarmd.api.ResourceRequirements;
 import io.swarmd.api.Resources;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +39,23 @@ class CgroupsTest {
     assertThat(root.resolve("swarmd/t1/memory.max")).content().isEqualTo("67108864");
     assertThat(root.resolve("swarmd/t1/cpu.max")).content().isEqualTo("150000 100000");
     assertThat(root.resolve("swarmd/t1/pids.max")).content().isEqualTo("20");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+      "cgroup.controllers, swarmd/t1/memory.swap.max, , 67108864",
+      "cgroup.controllers, swarmd/t1/memory.swap.max, 0, 0",
+      "cgroup.controllers, swarmd/t1/memory.swap.max, -1, max",
+      "other, memory/swarmd/t1/memory.memsw.limit_in_bytes, , 134217728"})
+  void swapIsLimitedAsForContainers(String kind, String file, Long asked, String limit) throws IOException {
+    for (String name : List.of(kind, "cgroup.subtree_control", "cpu/x", "memory/x", file)) {
+      Files.createDirectories(root.resolve(name).getParent());
+      Files.writeString(root.resolve(name), "max");
+    }
+    ResourceRequirements.Builder resources = ResourceRequirements.newBuilder().setLimits(LIMITS);
+    Optional.ofNullable(asked).map(Int64Value::of).ifPresent(resources::setSwapBytes);
+    Cgroups.at(root).limitSwap("t1", resources.build());
+    assertThat(root.resolve(file)).hasContent(limit);
   }
 
   @Test

@@ -268,6 +268,20 @@ class WorkerTest {
   }
 
   @Test
+  void aTaskSaysThatItStopsWithItsNodeAndServesAgainIfTheDaemonIsKilledFirst() {
+    apply(complete("1", assigned("a")));
+    executor.answer("shutdown a");
+    loop.execute(worker::stopTasks);
+    environment.runDue();
+    expect("a", TaskState.RUNNING, "stopping with its node", "");
+
+    worker = worker(database);
+    loop.execute(worker::recover);
+    environment.runDue();
+    expect("a", TaskState.RUNNING, "started", "");
+  }
+
+  @Test
   void statesPassedInOneTurnAreReportedOnce() {
     apply(complete("1", assigned("a"), assigned("b")));
     assertThat(reports).hasSize(1);

@@ -48,7 +48,8 @@ record AttachedTask(
     if (task.getNodeId().isEmpty() || !TaskStates.onAgent(task)) {
       return Optional.empty();
     }
-    boolean runs = task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task);
+    boolean runs = task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task)
+        && !task.getStatus().getMessage().equals(TaskStates.STOPPING_MESSAGE);
     Standby standby = runs ? sets.standby(task) : Standby.NONE;
     boolean serving = runs && standby == Standby.NONE;
     boolean onEngine = NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE;

@@ -17,6 +17,7 @@ import io.swarmd.api.v1.NetworkService;
 import io.swarmd.api.v1.TunnelEnd;
 import io.swarmd.dispatcher.network.PublishedServices.ServiceItems;
 import io.swarmd.model.node.NetworkLabels;
+import io.swarmd.model.task.TaskStates;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -69,6 +70,13 @@ class ItemsTest {
   @CsvSource({"PENDING", "COMPLETE", "SHUTDOWN", "FAILED", "ORPHANED"})
   void aTaskThatIsOnNoNodeOrIsOverIsInNoNetwork(TaskState observed) {
     assertThat(AttachedTask.of(task(observed).build(), HOST, TaskSets.ONE)).isEmpty();
+  }
+
+  @Test
+  void aTaskThatStopsWithItsNodeDoesNotServe() {
+    Task.Builder task = task(TaskState.RUNNING);
+    task.getStatusBuilder().setMessage(TaskStates.STOPPING_MESSAGE);
+    assertThat(endpoint(task).getServing()).isFalse();
   }
 
   @Test

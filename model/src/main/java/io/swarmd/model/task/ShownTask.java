@@ -44,6 +44,12 @@ public final class ShownTask {
     return !note.isEmpty() && TaskStates.onAgent(task) && isDown.test(task.getNodeId()) ? "its node is down" : note;
   }
 
+  /** How long the task may take to stop. */
+  public static Duration grace(Task task) {
+    ContainerSpec container = task.getSpec().getContainer();
+    return container.hasStopGracePeriod() ? WireTime.duration(container.getStopGracePeriod()) : GRACE;
+  }
+
   private static String note(Task task, Instant now) {
     if (task.getStatus().getErr().isEmpty() && task.getStatus().getState() == TaskState.PREPARING && TaskStates.wanted(task)) {
       return task.getStatus().getMessage().equals(PREPARING) ? "" : task.getStatus().getMessage();
@@ -51,8 +57,7 @@ public final class ShownTask {
     if (!task.getStatus().getErr().isEmpty() || TaskStates.wanted(task) || !TaskStates.onAgent(task)) {
       return task.getStatus().getErr();
     }
-    ContainerSpec container = task.getSpec().getContainer();
-    Duration grace = container.hasStopGracePeriod() ? WireTime.duration(container.getStopGracePeriod()) : GRACE;
+    Duration grace = grace(task);
     Duration stopping = Duration.between(WireTime.instant(task.getMeta().getUpdatedAt()), now);
     return stopping.compareTo(grace) < 0 ? "stopping, killed in " + (grace.minus(stopping).toSeconds() + 1) + " s"
         : "stopping for " + stopping.toSeconds() + " s";

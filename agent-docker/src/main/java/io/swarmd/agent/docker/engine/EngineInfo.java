@@ -7,8 +7,12 @@ import io.swarmd.agent.exec.FreeSpace;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.api.NodeDescription;
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -61,12 +65,45 @@ public final class EngineInfo implements AutoCloseable {
 
   /** @throws IllegalStateException if nothing or something else than an Engine listens at the address, with the reason */
   public static void requirePresence(Engine engine) {
-    CompletableFuture<Void> sign = CompletableFuture.runAsync(
+    requirePresence(engine, SIGN);
+  }
+
+  static void requirePresence(Engine engine, Duration silence) {
+    CompletableFuture<Void> sign = ping(engine);
+    // An Engine that is starting accepts connections and answers later. Without a listener the ping fails, however slowly.
+    await(listens(engine.address()) ? sign.completeOnTimeout(null, silence.toMillis(), TimeUnit.MILLISECONDS) : sign);
+  }
+
+  /** The same, but silence does not count as an Engine. */
+  public static void requirePing(Engine engine) {
+    await(ping(engine).orTimeout(1, TimeUnit.MINUTES));
+  }
+
+  private static CompletableFuture<Void> ping(Engine engine) {
+    return CompletableFuture.runAsync(
         () -> engine.ask(client -> client.pingCmd().exec()), work -> Thread.ofVirtual().name("ping").start(work));
+  }
+
+  private static void await(CompletableFuture<Void> sign) {
     try {
-      sign.completeOnTimeout(null, SIGN.toSeconds(), TimeUnit.SECONDS).join();
+      sign.join();
     } catch (CompletionException failure) {
-      throw new IllegalStateException(failure.getCause().getMessage(), failure.getCause());
+      throw new IllegalStateException(
+          Objects.requireNonNullElse(failure.getCause().getMessage(), "the Engine does not answer"), failure.getCause());
+    }
+  }
+
+  /** Only a Unix socket shows that at once; any other address may have a listener. */
+  private static boolean listens(String address) {
+    if (!address.startsWith("unix://")) {
+      return true;
+    }
+    try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+      probe.configureBlocking(false);
+      probe.connect(UnixDomainSocketAddress.of(address.substring("unix://".length())));
+      return true;
+    } catch (IOException nobody) {
+      return false;
     }
   }
 

@@ -2,13 +2,40 @@ package io.swarmd.agent.docker.engine;
 
 import static io.swarmd.testtools.Waits.PATIENCE;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 class EngineInfoTest {
+
+  /** No time at all stands for a machine that is too slow to fail within the limit. */
+  @Test
+  void onlyASocketWithAListenerCountsAsAnEngineThatIsStarting(@TempDir Path folder) throws IOException {
+    Path socket = folder.resolve("engine.sock");
+    try (Engine engine = new Engine("unix://" + socket)) {
+      assertThatIllegalStateException().isThrownBy(() -> EngineInfo.requirePresence(engine, Duration.ZERO));
+
+      ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket)).close();
+      assertThatIllegalStateException().isThrownBy(() -> EngineInfo.requirePresence(engine, Duration.ZERO));
+
+      Files.delete(socket);
+      try (var _ = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket))) {
+        assertThatNoException().isThrownBy(() -> EngineInfo.requirePresence(engine, Duration.ZERO));
+      }
+    }
+  }
 
   @Test
   @Timeout(TEST_SECONDS)
