@@ -35,6 +35,7 @@ rmdir %{buildroot}/usr/share/zsh/vendor-completions
 /usr/lib/swarmd
 /usr/libexec/docker/cli-plugins/docker-deploy
 /usr/lib/systemd/system/*
+/usr/lib/firewalld/zones/swarmd.xml
 /usr/share/swarmd
 /usr/share/doc/swarmd
 /usr/share/man/man*/*
@@ -46,16 +47,12 @@ rmdir %{buildroot}/usr/share/zsh/vendor-completions
 getent group docker > /dev/null || groupadd --system docker
 
 %post
-[ ! -d /run/systemd/system ] || systemctl daemon-reload
+/usr/share/swarmd/after-installation
 
 %preun
 if [ "$1" = 0 ]; then
-  if [ -d /run/systemd/system ]; then
-    systemctl disable --now swarmd.service swarmd.socket
-    [ ! -e /etc/systemd/system/docker.socket.d/swarmd.conf ] || swarmd-docker-socket off
-  fi
-  tasks=/var/lib/swarmd/worker/processes/end-tasks.sh
-  [ ! -f "$tasks" ] || sh "$tasks" || :
+  [ ! -d /run/systemd/system ] || systemctl disable swarmd.service swarmd.socket
+  /usr/share/swarmd/before-removal
 fi
 
 %posttrans

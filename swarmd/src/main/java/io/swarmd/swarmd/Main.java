@@ -12,12 +12,14 @@ import io.swarmd.identity.tls.ServerNames;
 import io.swarmd.identity.tls.TlsContexts;
 import io.swarmd.model.release.ProgramVersion;
 import io.swarmd.model.text.VisibleText;
+import io.swarmd.swarmd.check.CheckCommand;
 import io.swarmd.swarmd.dump.Dump;
 import io.swarmd.swarmd.failure.FailureMessage;
 import io.swarmd.swarmd.flags.ConfigurationFile;
 import io.swarmd.swarmd.flags.InvalidOption;
 import io.swarmd.swarmd.flags.LogLevel;
 import io.swarmd.swarmd.flags.Options;
+import io.swarmd.swarmd.leave.CleanCommand;
 import io.swarmd.swarmd.leave.LeaveCommand;
 import io.swarmd.swarmd.machine.LateMBeans;
 import io.swarmd.swarmd.machine.OldGarbage;
@@ -78,6 +80,14 @@ public final class Main {
       case "leave" -> {
         LeaveCommand leave = new LeaveCommand();
         return subcommand(first, leave, arguments, () -> leave.run(System.out, System.err));
+      }
+      case "clean" -> {
+        CleanCommand clean = new CleanCommand();
+        return subcommand(first, clean, arguments, clean::run);
+      }
+      case "check" -> {
+        CheckCommand check = new CheckCommand();
+        return subcommand(first, check, arguments, () -> check.run(System.out));
       }
       default -> {
         return serve(arguments);

@@ -2,8 +2,10 @@ package io.swarmd.swarmd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.swarmd.check.CheckCommand;
 import io.swarmd.swarmd.dump.Dump;
 import io.swarmd.swarmd.flags.Options;
+import io.swarmd.swarmd.leave.CleanCommand;
 import io.swarmd.swarmd.leave.LeaveCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +27,8 @@ class ManualTest {
   private static final Path PAGE = Path.of("..", "docs", "swarmd.md");
   /** Each command, by the heading above its flags. */
   private static final Map<String, Object> COMMANDS =
-      Map.of("# swarmd", new Options(), "## swarmd leave", new LeaveCommand(), "## swarmd dump", new Dump());
+      Map.of("# swarmd", new Options(), "## swarmd leave", new LeaveCommand(), "## swarmd dump", new Dump(),
+          "## swarmd check", new CheckCommand(), "## swarmd clean", new CleanCommand());
   private static final String ROW = "| `-";
   private static final Pattern LONG_NAME = Pattern.compile("--[a-z-]+");
 

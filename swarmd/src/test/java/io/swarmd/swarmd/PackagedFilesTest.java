@@ -2,9 +2,11 @@ package io.swarmd.swarmd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.swarmd.check.CheckCommand;
 import io.swarmd.swarmd.dump.Dump;
 import io.swarmd.swarmd.flags.ConfigurationFile;
 import io.swarmd.swarmd.flags.Options;
+import io.swarmd.swarmd.leave.CleanCommand;
 import io.swarmd.swarmd.leave.LeaveCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +44,9 @@ class PackagedFilesTest {
         new ManPage(new Options(), List.of(
             ".TP", "/etc/swarmd/swarmd.conf", "Flags of the service, one a line.",
             ".TP", "/var/lib/swarmd", "The state of this node."),
-            List.of("swarmd-leave(8)", "swarmd-dump(8)", "swarmctl(1)")),
+            List.of("swarmd-check(8)", "swarmd-leave(8)", "swarmd-clean(8)", "swarmd-dump(8)", "swarmctl(1)")),
+        new ManPage(new CheckCommand(), List.of(), List.of("swarmd(8)")),
+        new ManPage(new CleanCommand(), List.of(), List.of("swarmd(8)")),
         new ManPage(new LeaveCommand(), List.of(), List.of("swarmd(8)")),
         new ManPage(new Dump(), List.of(), List.of("swarmd(8)")));
   }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.swarmd.agent.docker.DeferredExecutor;
 import io.swarmd.agent.docker.DockerExecutor;
 import io.swarmd.agent.docker.engine.Engine;
+import io.swarmd.agent.docker.engine.EngineInfo;
 import io.swarmd.agent.exec.MachineDescription;
 import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.agent.hollow.HollowExecutor;
@@ -65,7 +66,7 @@ public enum ExecutorChoice {
       return this;
     }
     try {
-      DockerExecutor.requireAnswer(options.engineAddress());
+      requireEngine(options);
       return DOCKER;
     } catch (IllegalStateException away) {
       if (this == DOCKER && options.namedEngine.isEmpty()) {
@@ -76,12 +77,34 @@ public enum ExecutorChoice {
     }
   }
 
+  /** Choosing the Engine ends the tasks that run as processes, so then only an answer counts. */
+  private void requireEngine(Options options) {
+    if (this == AUTO && options.namedEngine.isEmpty() && ProcessExecutor.hasTasks(records(options.stateDirectory))) {
+      try (Engine engine = new Engine(options.engineAddress())) {
+        EngineInfo.requirePing(engine);
+      }
+    } else {
+      DockerExecutor.requireAnswer(options.engineAddress());
+    }
+  }
+
   /**
    * Corrects the choice once the managers are known: if this machine's Engine is a node of the same swarm, this node runs no
-   * tasks. An explicit choice of processes stays.
+   * tasks. An explicit choice of processes stays. If the Engine is too slow to say, its last answer counts.
    */
-  public ExecutorChoice beside(LocalEngine engine, Collection<KnownManager> managers) {
-    return this != PROCESS && !managers.isEmpty() && EngineMembership.at(engine.address()).isWith(managers) ? BESIDE : this;
+  public ExecutorChoice beside(LocalEngine engine, Collection<KnownManager> managers, Path stateDirectory) throws IOException {
+    if (this == PROCESS || managers.isEmpty()) {
+      return this;
+    }
+    Path marker = stateDirectory.resolve("beside-engine");
+    boolean isBeside =
+        EngineMembership.at(engine.address()).map(swarm -> swarm.isWith(managers)).orElseGet(() -> Files.exists(marker));
+    if (isBeside) {
+      Files.write(marker, new byte[0]);
+    } else {
+      Files.deleteIfExists(marker);
+    }
+    return isBeside ? BESIDE : this;
   }
 
   /**
@@ -118,7 +141,7 @@ public enum ExecutorChoice {
     }
   }
 
-  private static Path records(Path stateDirectory) {
+  static Path records(Path stateDirectory) {
     return stateDirectory.resolve("worker").resolve("processes");
   }
 
@@ -169,14 +192,14 @@ public enum ExecutorChoice {
 
     private static final int SECONDS = 10;
 
-    /** Asks the Engine; one that does not answer is treated as in no swarm. */
-    static EngineMembership at(String address) {
+    /** Asks the Engine; a missing one is in no swarm. Empty if it does not answer in time. */
+    static Optional<EngineMembership> at(String address) {
       return CompletableFuture.supplyAsync(() -> {
         try (Engine engine = new Engine(address)) {
-          return of(engine.json("/info"));
+          return Optional.of(of(engine.json("/info")));
         }
-      }, work -> Thread.ofVirtual().name("engine-membership").start(work)).completeOnTimeout(none(), SECONDS, TimeUnit.SECONDS)
-          .exceptionally(away -> none()).join();
+      }, work -> Thread.ofVirtual().name("engine-membership").start(work))
+          .completeOnTimeout(Optional.empty(), SECONDS, TimeUnit.SECONDS).exceptionally(away -> Optional.of(none())).join();
     }
 
     static EngineMembership of(JsonNode info) {

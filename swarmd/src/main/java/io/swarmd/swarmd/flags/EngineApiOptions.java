@@ -68,7 +68,9 @@ public final class EngineApiOptions {
 
   /** Whether this node listens at the address. */
   boolean isAt(String address) {
-    return listen.stream().anyMatch(own -> place(opened(own)).equals(place(address)));
+    // 'swarmd check' reads the daemon's flags, but does not get its socket.
+    return listen.stream().filter(own -> !own.equals(PASSED) || InheritedSocket.path().isPresent())
+        .anyMatch(own -> place(opened(own)).equals(place(address)));
   }
 
   /** @param engineAddress where this node's Docker Engine is expected */

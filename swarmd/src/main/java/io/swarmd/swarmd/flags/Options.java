@@ -32,8 +32,8 @@ import picocli.CommandLine.Spec;
 @Command(name = "swarmd", sortOptions = false, usageHelpAutoWidth = true,
     description = {
     "Runs one member of a swarm: a manager, a worker, or both.",
-    "'swarmd dump --help' explains how to look into a stopped manager's state directory, 'swarmd leave --help' how a node "
-    + "leaves its swarm."})
+    "'swarmd check' says what this machine lacks. 'swarmd leave' takes a node out of its swarm, 'swarmd clean' removes what a "
+    + "stopped one left behind, and 'swarmd dump' shows a stopped manager's state. Each has --help."})
 public final class Options {
 
   private static final String ANYWHERE = "0.0.0.0";

@@ -11,6 +11,7 @@ import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.file.StateDirectory;
 import io.swarmd.identity.file.StoredNode;
 import io.swarmd.identity.transport.ControlSocket;
+import io.swarmd.swarmd.executor.Leftovers;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.UnixDomainSocketAddress;
@@ -30,7 +31,8 @@ public final class LeaveCommand {
   @Option(names = {"-d", "--state-dir"}, paramLabel = "DIR", description = "State directory (default ${DEFAULT-VALUE})")
   Path stateDirectory = Path.of("/var/lib/swarmd");
 
-  @Option(names = {"-f", "--force"}, description = "Also as a manager; and without a running swarmd, erase the state only")
+  @Option(names = {"-f", "--force"}, description =
+      "Also as a manager; and without a running swarmd, clean up and erase the state")
   boolean force;
 
   @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help and exit")
@@ -50,7 +52,8 @@ public final class LeaveCommand {
     }
   }
 
-  private static boolean answers(Path socket) {
+  /** Whether a daemon listens at a node's socket. */
+  public static boolean answers(Path socket) {
     try (SocketChannel probe = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
       return probe.isConnected();
     } catch (IOException | IllegalArgumentException nobody) {
@@ -88,6 +91,7 @@ public final class LeaveCommand {
             : "no swarmd runs on " + stateDirectory + ": start it, so that it can inform the managers, or use `--force` to only "
                 + "erase its state");
       }
+      Leftovers.remove(directory);
       directory.erase();
     }
     warnings.println("Warning: the managers were not informed, and this node stays listed: have one of them remove it, see "

@@ -107,7 +107,8 @@ public final class LeaveCoordinator {
       throw new Refused("this node is stopping already");
     }
     report.info("ending the tasks of this node");
-    ended(node.endTasks(), END_TASKS_SECONDS).ifPresent(why -> report.warn("tasks did not end cleanly: " + why));
+    long seconds = END_TASKS_SECONDS + node.longestGrace().toSeconds();
+    ended(node.endTasks(), seconds).ifPresent(why -> report.warn("tasks did not end cleanly: " + why));
     if (!node.isManager()) {
       report.info("taking leave of the managers");
       goodbye.accept(report);
@@ -135,7 +136,7 @@ public final class LeaveCoordinator {
   }
 
   /** Waits for the work; returns the reason if it failed. */
-  private static Optional<String> ended(CompletableFuture<Void> work, int seconds) {
+  private static Optional<String> ended(CompletableFuture<Void> work, long seconds) {
     try {
       work.orTimeout(seconds, TimeUnit.SECONDS).join();
       return Optional.empty();

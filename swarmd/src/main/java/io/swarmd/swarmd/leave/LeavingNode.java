@@ -1,6 +1,7 @@
 package io.swarmd.swarmd.leave;
 
 import io.grpc.Channel;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -37,4 +38,9 @@ public interface LeavingNode {
    * @param failure the reason, unless the node has left
    */
   void end(Optional<String> failure);
+
+  /** The longest time that any of its tasks may take to stop. */
+  default Duration longestGrace() {
+    return Duration.ZERO;
+  }
 }

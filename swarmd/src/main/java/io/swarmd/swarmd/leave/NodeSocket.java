@@ -44,7 +44,7 @@ public final class NodeSocket implements AutoCloseable {
     }
   }
 
-  static Path in(Path stateDirectory) {
+  public static Path in(Path stateDirectory) {
     return stateDirectory.resolve(NAME);
   }
 

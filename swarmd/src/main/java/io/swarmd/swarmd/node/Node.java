@@ -49,6 +49,7 @@ import io.swarmd.swarmd.manager.ManagerSupervisor;
 import io.swarmd.swarmd.metrics.NodeMetrics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -69,6 +70,8 @@ public final class Node implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Node.class);
   private static final Duration LAST_REPORTS = Duration.ofSeconds(2);
   private static final int STOP_TASKS_SECONDS = 60;
+  /** While this file exists, a stop ends the tasks despite --live-restore. The package creates it when the machine shuts down. */
+  private static final Path STOP_TASKS = Path.of("/run/swarmd/stop-tasks");
 
   private final Environment environment = new RealEnvironment();
   private final EventLoop loop = environment.newLoop("node");
@@ -104,7 +107,7 @@ public final class Node implements AutoCloseable {
     recovery.prepare(remote, environment.now());
     managers = RememberedManagers.of(environment, directory, options);
     LocalEngine engine = LocalEngine.of(options);
-    ExecutorChoice choice = options.ownExecutor.isPresent() ? settled : settled.beside(engine, managers.all());
+    ExecutorChoice choice = options.ownExecutor.isPresent() ? settled : settled.beside(engine, managers.all(), directory.path());
     if (choice == ExecutorChoice.BESIDE) {
       log.info("this node takes no tasks: the Docker Engine of this machine is in the same swarm, and runs them");
     }
@@ -286,17 +289,20 @@ public final class Node implements AutoCloseable {
    * @return false when the node was already ending for another reason
    */
   public boolean stop() {
-    return liveRestore ? end("the tasks keep running until the next start", agent::detach)
-        : end("tasks first, then the manager", () -> agent.stop(LAST_REPORTS));
+    if (liveRestore && !Files.exists(STOP_TASKS)) {
+      return end("the tasks keep running until the next start", agent::detach, () -> Duration.ZERO);
+    }
+    return end("tasks first, then the manager", () -> agent.stop(LAST_REPORTS), () -> NodeLeave.longestGrace(agent));
   }
 
-  private boolean end(String how, Supplier<CompletableFuture<Void>> agentsEnd) {
+  private boolean end(String how, Supplier<CompletableFuture<Void>> agentsEnd, Supplier<Duration> grace) {
     if (!beginStop()) {
       return false;
     }
     log.info("stopping: {}", how);
     try {
-      agentsEnd.get().get(STOP_TASKS_SECONDS, TimeUnit.SECONDS);
+      long seconds = STOP_TASKS_SECONDS + grace.get().toSeconds();
+      agentsEnd.get().get(seconds, TimeUnit.SECONDS);
     } catch (Exception failure) {
       log.warn("tasks did not stop cleanly: {}", FailureMessage.of(failure));
     }
@@ -315,7 +321,7 @@ public final class Node implements AutoCloseable {
   /** Ends the node but not its tasks: the next start finds them again. */
   @Override
   public void close() {
-    end("tasks go on", agent::detach);
+    end("tasks go on", agent::detach, () -> Duration.ZERO);
   }
 
   private void erase() {

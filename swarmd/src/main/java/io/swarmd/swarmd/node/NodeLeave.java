@@ -4,10 +4,16 @@ import io.grpc.Channel;
 import io.swarmd.agent.Agent;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.tls.NodeIdentity;
+import io.swarmd.model.task.ShownTask;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.swarmd.leave.LeavingNode;
 import io.swarmd.swarmd.manager.ManagerSupervisor;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -53,6 +59,17 @@ record NodeLeave(NodeIdentity identity, ManagerSupervisor supervisor, Agent agen
   @Override
   public boolean beginEnd() {
     return begin.getAsBoolean();
+  }
+
+  @Override
+  public Duration longestGrace() {
+    return longestGrace(agent);
+  }
+
+  /** The longest time that any task may take to stop; zero once the agent has ended. */
+  static Duration longestGrace(Agent agent) {
+    return agent.tasks().completeOnTimeout(List.of(), 10, TimeUnit.SECONDS).exceptionally(_ -> List.of()).join().stream()
+        .filter(TaskStates::onAgent).map(ShownTask::grace).max(Comparator.naturalOrder()).orElse(Duration.ZERO);
   }
 
   @Override

@@ -1,0 +1,148 @@
+package io.swarmd.swarmd.check;
+
+import com.sun.security.auth.module.UnixSystem;
+import io.swarmd.agent.system.ProgramOutput;
+import io.swarmd.identity.file.StoredNode;
+import io.swarmd.identity.remote.KnownManager;
+import io.swarmd.identity.remote.ManagerListFile;
+import io.swarmd.identity.transport.HostAndPort;
+import io.swarmd.network.KnownPeer;
+import io.swarmd.network.NodeNetworks;
+import io.swarmd.network.kernel.linux.LinuxKernel;
+import io.swarmd.swarmd.flags.ConfigurationFile;
+import io.swarmd.swarmd.flags.Options;
+import io.swarmd.swarmd.leave.LeaveCommand;
+import io.swarmd.swarmd.leave.NodeSocket;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code swarmd check}. It changes nothing, and works with or without a running daemon. */
+@Command(name = "swarmd check", sortOptions = false, usageHelpAutoWidth = true, description = {
+    "Says what this machine lacks as a node and what will get in the way, each with its cure.",
+    "Run it as root, before or after joining. It changes nothing, and ends with status 1 if a line begins with FAIL."})
+public final class CheckCommand {
+
+  private static final Path INSTALLED = Path.of("/etc/swarmd/swarmd.conf");
+  private static final int DOCKERS_PORT = 2377;
+  private static final int MOST_PORT = 65_535;
+  private static final int AT_A_TIME = 32;
+
+  @Option(names = "--join-addr", paramLabel = "HOST:PORT",
+      description = "A manager that this machine is going to join; the port is 2377 if left out")
+  String joinAddress = "";
+
+  @Option(names = "--config-file", paramLabel = "FILE",
+      description = "The flags of swarmd (default /etc/swarmd/swarmd.conf, if it exists)")
+  Path configurationFile;
+
+  @Option(names = {"-d", "--state-dir"}, paramLabel = "DIR", description = "State directory, if that file does not name it")
+  Path stateDirectory;
+
+  @Option(names = "--data-path-port", paramLabel = "PORT",
+      description = "The swarm's UDP port for the traffic of tasks (default ${DEFAULT-VALUE})")
+  int dataPathPort = 4789;
+
+  @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help and exit")
+  boolean help;
+
+  private final List<Finding> findings = new ArrayList<>();
+
+  /** @throws RuntimeException with one line if a check has failed, or the flags are wrong */
+  public void run(PrintStream out) {
+    if (dataPathPort < 1 || dataPathPort > MOST_PORT) {
+      throw new IllegalArgumentException("--data-path-port: " + dataPathPort + " is not from 1 to " + MOST_PORT);
+    }
+    List<HostAndPort> asked = joinAddress.isBlank() ? List.of() : List.of(withPort(joinAddress.strip()));
+    if (new UnixSystem().getUid() != 0) {
+      throw new IllegalStateException("only root can check the kernel and the firewall: run 'sudo swarmd check'");
+    }
+    Options options = options();
+    StoredNode node = StoredNode.in(options.stateDirectory);
+    List<HostAndPort> managers = !asked.isEmpty() ? asked : managers(options, node);
+    List<Port> datagrams = datagramPorts(options);
+    boolean hasNetworks = node.exists() && NodeNetworks.areLeft(new LinuxKernel(), node.id());
+    Port managing = new Port(ownPort(options, node), true, "being a manager", node.exists() || managers.isEmpty());
+    List<Port> ports =
+        node.exists() && !node.isManager() ? datagrams : Stream.concat(Stream.of(managing), datagrams.stream()).toList();
+
+    show(out, List.of(OwnMachine.engine(options)));
+    show(out, OwnMachine.kernel(options));
+    show(out, new Firewalls(ProgramOutput::of).check(ports));
+    if (!hasNetworks && !LeaveCommand.answers(NodeSocket.in(options.stateDirectory))) {
+      show(out, OwnMachine.freePorts(ports));
+    }
+    show(out, List.of(OwnMachine.clock(), OwnMachine.disk(options.stateDirectory)));
+    show(out, each(managers, manager -> OtherNodes.manager(manager, datagrams)));
+    if (hasNetworks && !datagrams.isEmpty()) {
+      show(out, each(KnownPeer.all(new LinuxKernel(), node.id()), peer -> List.of(OtherNodes.peer(peer, datagrams.getFirst()))));
+    }
+    if (managers.isEmpty()) {
+      out.println("No other node was checked: name a manager with --join-addr.");
+    }
+    long failed = findings.stream().filter(finding -> finding.level() == Finding.Level.FAIL).count();
+    if (failed > 0) {
+      throw new IllegalStateException(failed + (failed == 1 ? " check" : " checks") + " failed");
+    }
+  }
+
+  private Options options() {
+    Path file = configurationFile != null ? configurationFile : Files.exists(INSTALLED) ? INSTALLED : null;
+    List<String> own = stateDirectory == null ? List.of() : List.of("--state-dir", stateDirectory.toString());
+    return Options.read(file == null ? own : ConfigurationFile.before(file, own));
+  }
+
+  private static HostAndPort withPort(String address) {
+    try {
+      return HostAndPort.parse(address.matches(".*(]|^[^:]+):[^:]*") ? address
+          : (address.contains(":") && !address.startsWith("[") ? "[" + address + "]" : address) + ":" + DOCKERS_PORT);
+    } catch (RuntimeException malformed) {
+      throw new IllegalArgumentException("--join-addr: " + malformed.getMessage(), malformed);
+    }
+  }
+
+  private static List<KnownManager> known(Options options) {
+    return new ManagerListFile(options.stateDirectory.resolve("state.json")).read();
+  }
+
+  private static List<HostAndPort> managers(Options options, StoredNode node) {
+    Stream<String> addresses =
+        node.exists() ? known(options).stream().map(KnownManager::address) : Stream.of(options.joinAddress);
+    return addresses.filter(address -> !address.isEmpty()).sorted().map(HostAndPort::parse).toList();
+  }
+
+  private static int ownPort(Options options, StoredNode node) {
+    int configured = options.engineApi.isAsked() && !options.isAddressGiven() ? DOCKERS_PORT
+        : HostAndPort.parse(options.listenRemoteApi).port();
+    return !node.exists() ? configured : known(options).stream().filter(manager -> manager.nodeId().equals(node.id()))
+        .map(manager -> HostAndPort.parse(manager.address()).port()).findFirst().orElse(configured);
+  }
+
+  private List<Port> datagramPorts(Options options) {
+    Port data = new Port(dataPathPort, false, "the traffic of tasks");
+    return options.dataPath().isOff() ? List.of()
+        : options.tunnel.isOff() ? List.of(data) : List.of(data, new Port(options.tunnel.port, false, "encrypted networks"));
+  }
+
+  /** Side by side, because a node that does not answer takes seconds. */
+  private static <T> List<Finding> each(List<T> targets, Function<T, List<Finding>> check) {
+    try (ExecutorService threads = Executors.newFixedThreadPool(AT_A_TIME)) {
+      return targets.stream().map(target -> CompletableFuture.supplyAsync(() -> check.apply(target), threads)).toList().stream()
+          .flatMap(found -> found.join().stream()).toList();
+    }
+  }
+
+  private void show(PrintStream out, List<Finding> found) {
+    findings.addAll(found);
+    found.forEach(finding -> out.println(finding.lines()));
+  }
+}

@@ -1,0 +1,45 @@
+package io.swarmd.swarmd.executor;
+
+import io.swarmd.agent.process.ProcessExecutor;
+import io.swarmd.identity.file.StateDirectory;
+import io.swarmd.identity.file.StoredNode;
+import io.swarmd.identity.remote.KnownManagers;
+import io.swarmd.loop.Environment;
+import io.swarmd.loop.RealEnvironment;
+import io.swarmd.network.NodeNetworks;
+import io.swarmd.network.kernel.linux.LinuxKernel;
+import io.swarmd.swarmd.flags.DataPath;
+import io.swarmd.swarmd.flags.TunnelOptions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** What a stopped daemon leaves on its machine for the next one: running processes, rules, interfaces and namespaces. */
+public final class Leftovers {
+
+  private Leftovers() {}
+
+  /** @param directory open, so that no daemon uses it */
+  public static void remove(StateDirectory directory) {
+    Path records = ExecutorChoice.records(directory.path());
+    if (ProcessExecutor.hasTasks(records)) {
+      try {
+        ProcessExecutor.open(records).removeAll();
+      } catch (IOException unread) {
+        throw new UncheckedIOException(unread);
+      }
+    }
+    StoredNode node = new StoredNode(directory.certificates());
+    // The networks of this machine may belong to a node with another state directory.
+    if (node.exists() && NodeNetworks.areLeft(new LinuxKernel(), node.id())) {
+      Environment environment = new RealEnvironment();
+      Networks networks = new Networks(environment, new DataPath("", List.of()), new TunnelOptions(),
+          new KnownManagers(environment.random(), List.of(), _ -> { }), Optional.empty());
+      try (var _ = networks.open(node.id())) {
+        networks.erase();
+      }
+    }
+  }
+}
