@@ -316,7 +316,7 @@ class InstalledSwarmTest {
 
       assertThat(machine.run("cat /srv/saved")).matches("m[12]");
       assertThat(machine.attempt("""
-          (nft list ruleset | sed '/^table inet firewalld/,/^}/d'; ip link; ip rule; ip netns; ps -eo args) \
+          (nft list ruleset 2> /dev/null | sed '/^table inet firewalld/,/^}/d'; ip link; ip rule; ip netns; ps -eo args) \
             | grep -E 'swarmd|httpd|wireguard|fwmark' | grep -v '^grep'
           """).text()).isEmpty();
       assertThat(machine.run("find / -xdev -name '*swarmd*' -not -path '/root/*' -not -path '/var/log/*'")).isEmpty();
