@@ -103,8 +103,8 @@ class GossipRelayFailoverTest {
 
   /** Whether both relays have announced the address to the Engine. */
   private boolean isAnnouncedTwice(String address) throws IOException {
-    return Files.readAllLines(mixed.engine("e1").log()).stream()
-        .anyMatch(line -> line.contains("peerDbAdd transient condition - Key:" + address + " ") && line.contains("cardinality:2"));
+    return Files.readAllLines(mixed.engine("e1").log()).stream().anyMatch(line ->
+        line.contains("peerDbAdd transient condition - Key:" + address + " ") && line.contains("cardinality:2"));
   }
 
   private void awaitLost(String name) {

@@ -28,7 +28,7 @@ final class DeletionWatch implements NetworkNamespace.Watch {
   private static final NativeFunction EVENTFD_WRITE = new NativeFunction("eventfd_write");
   private static final int EFD_CLOEXEC = 0x80000;
   private static final int POLLIN = 1;
-  private static final int POLL_BYTES = 8;
+  private static final long POLL_BYTES = 8;
   private static final int AF_NETLINK = 16;
   private static final int SOL_NETLINK = 270;
   private static final int ADD_MEMBERSHIP = 1;
@@ -70,16 +70,16 @@ final class DeletionWatch implements NetworkNamespace.Watch {
   private void listen(Supplier<Collection<Found>> links) {
     try (Arena arena = Arena.ofConfined()) {
       int[] sockets = {route, filter, end};
-      MemorySegment polled = arena.allocate((long) POLL_BYTES * sockets.length, Integer.BYTES);
+      MemorySegment polled = arena.allocate(POLL_BYTES * sockets.length, Integer.BYTES);
       for (int index = 0; index < sockets.length; index++) {
-        polled.set(ValueLayout.JAVA_INT, (long) index * POLL_BYTES, sockets[index]);
-        polled.set(ValueLayout.JAVA_SHORT, index * POLL_BYTES + 4L, (short) POLLIN);
+        polled.set(ValueLayout.JAVA_INT, index * POLL_BYTES, sockets[index]);
+        polled.set(ValueLayout.JAVA_SHORT, index * POLL_BYTES + 4, (short) POLLIN);
       }
       MemorySegment received = arena.allocate(RECEIVE_BYTES, Integer.BYTES);
       while (!closed.get()) {
         boolean any = POLL.call(polled.address(), sockets.length, -1).orError() > 0;
         for (int index = 0; any && index < 2; index++) {
-          if (polled.get(ValueLayout.JAVA_SHORT, index * POLL_BYTES + 6L) != 0) {
+          if (polled.get(ValueLayout.JAVA_SHORT, index * POLL_BYTES + 6) != 0) {
             receive(sockets[index], received, links);
           }
         }
