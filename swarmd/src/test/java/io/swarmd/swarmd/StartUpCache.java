@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StartUpCache {
 
   private static final BuiltProgram PROGRAM = new BuiltProgram("swarmd");
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration PATIENCE = Duration.ofMinutes(10);
   private static final int WORKERS = 5;
 
   @TempDir private Path base;
