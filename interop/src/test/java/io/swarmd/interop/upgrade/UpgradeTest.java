@@ -52,8 +52,8 @@ class UpgradeTest {
 
   private static final List<String> MANAGERS = List.of("m1", "m2", "m3");
   private static final List<String> WORKERS = List.of("w1", "w2");
-  /** On a busy machine, a restart may take longer than the usual 15 s after which a node is down. */
-  private static final String HEARTBEAT = System.getProperty("upgrade.heartbeat", "30s");
+  /** A node is down after three periods. On a busy machine, a restart may take more than a minute. */
+  private static final String HEARTBEAT = System.getProperty("upgrade.heartbeat", "120s");
   /** Ends the connections of swarmd, and leaves those of tasks alone. After drops, TCP would need long to recover. */
   private static final String CUT = """
       add table inet cut
@@ -286,7 +286,10 @@ class UpgradeTest {
   private void nothingWasLost(List<Load.Request> requests) {
     writer.close();
     assertThat(nodes).allSatisfy((name, node) -> assertThat(node.isAlive()).as("%s runs", name).isTrue());
-    assertThat(swarm("m1").tasks("page")).as(() -> swarm("m1").swarmctl().shows("service", "ps", "page")).extracting(Task::getId)
+    assertThat(swarm("m1").tasks("page")).as(() -> swarm("m1").swarmctl().shows("service", "ps", "page") + "\n"
+            + nodes.keySet().stream().map(this::logOf).flatMap(String::lines)
+                .filter(line -> line.matches(".*(is down|stopping: |node is ready).*")).sorted().toList())
+        .extracting(Task::getId)
         .containsExactlyInAnyOrderElementsOf(tasks.stream().map(Task::getId).toList());
     assertThat(swarm("m1").running("page")).hasSameSizeAs(tasks);
     assertThat(requests).isNotEmpty().filteredOn(Load.Request::failed).isEmpty();
