@@ -32,7 +32,7 @@ class EmulatedMachineSoakTest {
       SWARMD_JAVA_OPTS=-XX:TieredStopAtLevel=1 setsid -f swarmd --listen-remote-api 198.51.100.2:2377 --election-tick 60 \
         > /root/log 2>&1
       """;
-  private static final String IN_TASK = "nsenter -t $(pgrep -of '^busybox httpd') -n -m ";
+  private static final String IN_TASK = "nsenter -t $(pgrep -of '^/usr/bin/busybox httpd') -n -m ";
 
   @AfterEach
   void switchOff() {
