@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,11 +56,11 @@ class SnapshotTest {
       write(cluster, "after", 100);
       changeLeader(cluster);
       write(cluster, "last", 20);
-      awaitCut(cluster);
+      int more = writeUntilPurged(cluster);
       late.start();
       await().atMost(PATIENCE).until(() -> late.store.installs == 2);
       cluster.awaitEqual();
-      assertThat(late.store.values()).hasSize(225);
+      assertThat(late.store.values()).hasSize(225 + more);
 
       late.close();
       late.start();
@@ -68,12 +69,19 @@ class SnapshotTest {
     }
   }
 
-  /** Waits until the leader has no segment with the first entries left. */
-  private static void awaitCut(TestCluster cluster) {
+  /**
+   * Writes until the leader's first segment is gone, and returns how often. Snapshots are taken in the background, and Ratis
+   * purges its log only when it applies the next entry.
+   */
+  private static int writeUntilPurged(TestCluster cluster) {
     Path log = cluster.leader().directory.resolve("log");
-    await().atMost(PATIENCE).until(() -> files(log).stream()
-        .map(file -> file.getFileName().toString())
-        .noneMatch(name -> name.startsWith("log_0-") || name.startsWith("log_inprogress_0")));
+    AtomicInteger writes = new AtomicInteger();
+    await().atMost(PATIENCE).pollInSameThread().until(() -> {
+      cluster.put("more" + writes.getAndIncrement(), "value");
+      List<String> names = files(log).stream().map(file -> file.getFileName().toString()).toList();
+      return !names.isEmpty() && names.stream().noneMatch(name -> name.matches("log_0-.*|log_inprogress_0"));
+    });
+    return writes.get();
   }
 
   /** Snapshots are taken beside the log: waits until the leader has one. */
