@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -235,7 +236,15 @@ final class NetworkReconciler {
     List<String> restored = new ArrayList<>();
     attempt("compare the way out of tasks", () -> restored.addAll(helpers.outside().repair(connected())));
     beforePorts.run();
-    attempt("compare published ports", () -> restored.addAll(helpers.ports().repair()));
+    boolean begun = Attempt.of("compare published ports", () -> helpers.ports().repair()
+        .thenAccept(ports -> report(Stream.concat(restored.stream(), ports.stream()).toList())));
+    retryAfterFailure(begun);
+    if (!begun) {
+      report(restored);
+    }
+  }
+
+  private static void report(List<String> restored) {
     if (!restored.isEmpty()) {
       log.warn("another program has changed this node's network; restored: {}", String.join(", ", restored));
     }
@@ -261,7 +270,8 @@ final class NetworkReconciler {
     if (restoring) {
       loop.schedule(RESTORE_PAUSE, this::restore);
       Attempt.of("restore this node's network", () -> {
-        if (reported.stream().anyMatch(this::isLoss)) {
+        List<OutsideLinks.Connected> connected = connected();
+        if (reported.stream().anyMatch(deletion -> isLoss(deletion, connected))) {
           foreignChanges = own.foreignChanges();
           repairNode(state == ClusterNetworks.NOTHING ? () -> { } : this::updateIngress);
         }
@@ -270,9 +280,9 @@ final class NetworkReconciler {
   }
 
   /** Most deletions are swarmd's own: rules change with each task, and its interface ends with it. */
-  private boolean isLoss(Deletion deletion) {
+  private boolean isLoss(Deletion deletion, List<OutsideLinks.Connected> connected) {
     return switch (deletion) {
-      case Deletion.OfLink(String name) -> name.equals(KernelNames.INGRESS) || helpers.outside().isNeeded(name, connected());
+      case Deletion.OfLink(String name) -> name.equals(KernelNames.INGRESS) || helpers.outside().isNeeded(name, connected);
       case Deletion.OfPacketRules() -> own.foreignChanges() != foreignChanges;
       case Deletion.Other() -> true;
     };

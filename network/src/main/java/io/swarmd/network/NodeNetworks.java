@@ -275,7 +275,9 @@ public final class NodeNetworks implements TaskNetworks {
 
   /** Removes everything that was made for this node, which leaves its cluster. Its tasks must have ended. */
   public void erase() {
-    onLoop(() -> {
+    requireOpen();
+    // With a limit, so that a node can always leave.
+    Waiting.on(loop, () -> {
       reconciler.reset();
       Attempt.of("unpublish all ports", helpers.ports()::erase);
       Attempt.of("remove the tunnel", tunnel::erase);
@@ -287,10 +289,14 @@ public final class NodeNetworks implements TaskNetworks {
 
   /** Runs work on the loop and waits for its result. */
   private <T> T onLoop(Supplier<T> work) {
+    requireOpen();
+    return Waiting.whileOpen(CompletableFuture.supplyAsync(work, loop), () -> !closed.get());
+  }
+
+  private void requireOpen() {
     if (closed.get()) {
       throw new IllegalStateException("the networks of this node are closed");
     }
-    return Waiting.whileOpen(CompletableFuture.supplyAsync(work, loop), () -> !closed.get());
   }
 
   @Override

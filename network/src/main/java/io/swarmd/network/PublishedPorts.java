@@ -6,6 +6,7 @@ import io.swarmd.api.Task;
 import io.swarmd.network.state.ClusterNetworks;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Publishes ports on this node. Methods block. */
 public interface PublishedPorts extends AutoCloseable {
@@ -36,9 +37,12 @@ public interface PublishedPorts extends AutoCloseable {
    */
   void apply(ClusterNetworks state, Node node, Collection<LocalTask> tasks);
 
-  /** Repairs what other programs changed. Returns what it has restored, in words for the log. */
-  default List<String> repair() {
-    return List.of();
+  /**
+   * Repairs what other programs changed; the rules of firewalls in the background. Completes with what it has restored, in words
+   * for the log.
+   */
+  default CompletableFuture<List<String>> repair() {
+    return CompletableFuture.completedFuture(List.of());
   }
 
   /**

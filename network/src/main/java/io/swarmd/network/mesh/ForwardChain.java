@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -23,7 +25,11 @@ final class ForwardChain {
   private static final String DOCKER_GATEWAY = "docker_gwbridge";
 
   private final Function<List<String>, Optional<String>> machine;
+  private final AtomicBoolean repairPending = new AtomicBoolean();
   private volatile String obstacle = "";
+  /** The bridges that need rules now. Empty once the rules are erased. */
+  private volatile Optional<Set<String>> wanted = Optional.of(Set.of());
+  /** All bridges that have had rules. */
   private Set<String> gateways = Set.of();
 
   /** @param machine runs a command, and returns its output if it succeeds */
@@ -31,8 +37,29 @@ final class ForwardChain {
     this.machine = machine;
   }
 
-  /** Adds the rules that are missing, and returns whether there were any. Does nothing where nothing is dropped. */
-  boolean allow(Set<String> bridges) {
+  /** Adds the rules for these bridges, unless they are the same as before. Does nothing where nothing is dropped. */
+  void allow(Set<String> bridges) {
+    if (!wanted.equals(Optional.of(bridges))) {
+      wanted = Optional.of(bridges);
+      addMissing();
+    }
+  }
+
+  /**
+   * Adds the rules that are missing in the background, because iptables may wait for its lock. Completes with whether there were
+   * any, or with false if an earlier call has not begun yet and will find them.
+   */
+  CompletableFuture<Boolean> repair() {
+    return repairPending.getAndSet(true) ? CompletableFuture.completedFuture(false)
+        : CompletableFuture.supplyAsync(this::addMissing, Thread::startVirtualThread);
+  }
+
+  private synchronized boolean addMissing() {
+    repairPending.set(false);
+    return wanted.filter(this::addMissing).isPresent();
+  }
+
+  private boolean addMissing(Set<String> bridges) {
     gateways = Set.copyOf(Stream.concat(gateways.stream(), bridges.stream()).toList());
     List<String> refused = new ArrayList<>();
     boolean added = false;
@@ -70,7 +97,8 @@ final class ForwardChain {
   }
 
   /** Deletes the rules, also those of an earlier daemon. */
-  void erase() {
+  synchronized void erase() {
+    wanted = Optional.empty();
     List<String> ours =
         rules(Set.copyOf(Stream.concat(gateways.stream(), Stream.of(GatewayBridge.LINK, DOCKER_GATEWAY)).toList()));
     for (String program : PROGRAMS) {

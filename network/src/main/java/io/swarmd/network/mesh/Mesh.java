@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -132,18 +133,21 @@ public final class Mesh implements PublishedPorts {
   }
 
   @Override
-  public List<String> repair() {
+  public CompletableFuture<List<String>> repair() {
     return locked(() -> {
-      List<String> restored = new ArrayList<>();
-      if (topology.isPresent()) {
-        if (rules.repair()) {
-          restored.add("the rules of published ports");
-        }
-        gateways = routing.repair(topology.get(), restored);
-        write();
-        senders.compare();
+      if (topology.isEmpty()) {
+        return CompletableFuture.completedFuture(List.of());
       }
-      return restored;
+      List<String> restored = new ArrayList<>();
+      if (rules.repair()) {
+        restored.add("the rules of published ports");
+      }
+      MeshRouting.Applied applied = routing.apply(topology.get());
+      gateways = applied.gateways();
+      restored.addAll(applied.missing());
+      write();
+      senders.compare();
+      return routing.repairFirewall().thenApply(more -> Stream.concat(restored.stream(), more.stream()).toList());
     });
   }
 
@@ -156,7 +160,7 @@ public final class Mesh implements PublishedPorts {
     IngressTopology now = IngressTopology.of(last.state, last.node, last.tasks, hostPorts.gateways());
     if (!topology.equals(Optional.of(now))) {
       topology = Optional.empty();
-      gateways = routing.apply(now);
+      gateways = routing.apply(now).gateways();
       topology = Optional.of(now);
     }
     Publication publication = publication(now.peers());

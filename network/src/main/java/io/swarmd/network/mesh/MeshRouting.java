@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -37,8 +38,6 @@ final class MeshRouting {
   private final ForwardChain firewall;
   private final DockerTable dockerTable;
   private Set<String> hairpinPorts = Set.of();
-  /** The bridges for which the firewall has rules. */
-  private Set<String> allowed = Set.of();
 
   MeshRouting(NetworkNamespace node) {
     this.node = node;
@@ -46,43 +45,47 @@ final class MeshRouting {
     this.dockerTable = new DockerTable(node);
   }
 
-  /** Writes what is missing, and returns the current bridges. */
-  Gateways apply(IngressTopology around) {
-    return write(around, false, new ArrayList<>());
-  }
+  /**
+   * The result of {@link #apply}.
+   *
+   * @param missing what had to be written, in words for the log
+   */
+  record Applied(Gateways gateways, List<String> missing) {}
 
-  /** The same for a topology that was applied before. Adds what was missing to the list. */
-  Gateways repair(IngressTopology around, List<String> restored) {
-    return write(around, true, restored);
-  }
-
-  private Gateways write(IngressTopology around, boolean isRepair, List<String> written) {
+  /** Writes what is missing. */
+  Applied apply(IngressTopology around) {
     Set<KernelObject> present = node.read();
     Gateways gateways = Gateways.of(around.gateways(), present);
     Set<KernelObject> wanted = new EntryRoutes(around.self(), around.peers(), gateways.links(), around.engines()).wanted();
-    if (route(wanted, present) || isRepair && !wanted.stream().filter(LinkAddress.class::isInstance)
-        .filter(address -> node.restoreRoute((LinkAddress) address)).toList().isEmpty()) {
-      written.add("the routes to other nodes");
+    List<String> missing = new ArrayList<>();
+    boolean routed = route(wanted, present);
+    for (KernelObject object : wanted) {
+      routed |= object instanceof LinkAddress address && present.contains(address) && node.restoreRoute(address);
+    }
+    if (routed) {
+      missing.add("the routes to other nodes");
     }
     gateways.ports().stream().filter(port -> !hairpinPorts.contains(port)).forEach(node::reflect);
     hairpinPorts = gateways.ports();
     if (Forwarding.enable(node, present, gateways.links(), around.self().isPresent())) {
-      written.add("IP forwarding");
+      missing.add("IP forwarding");
     }
-    boolean isDue = isRepair || !gateways.links().equals(allowed);
-    boolean inChain = isDue && firewall.allow(gateways.links());
-    if (dockerTable.allow(gateways.links()) || inChain) {
-      written.add("the rules in the firewall's forward chain");
+    firewall.allow(gateways.links());
+    if (dockerTable.allow(gateways.links())) {
+      missing.add("the rules in Docker's table");
     }
-    allowed = gateways.links();
-    return gateways;
+    return new Applied(gateways, missing);
+  }
+
+  /** Compares the firewall's rules in the background. Completes with what was missing, in words for the log. */
+  CompletableFuture<List<String>> repairFirewall() {
+    return firewall.repair().thenApply(added -> added ? List.of("the rules in the firewall's forward chain") : List.of());
   }
 
   /** Takes swarmd's rules out of the chains of other programs. */
   void erase() {
     firewall.erase();
     dockerTable.erase();
-    allowed = Set.of();
   }
 
   /** Returns a message about firewall rules that may drop traffic to published ports, or an empty string. */
@@ -116,7 +119,6 @@ final class MeshRouting {
 
     private final NetworkNamespace node;
     private volatile String refusal = "";
-    private boolean jumpsAdded;
 
     DockerTable(NetworkNamespace node) {
       this.node = node;
@@ -124,15 +126,21 @@ final class MeshRouting {
 
     /** Accepts traffic of published ports and of processes. Does nothing without Docker's table. Returns whether it had to. */
     boolean allow(Set<String> gateways) {
-      jumpsAdded = false;
-      String refused = Stream.of(Family.values()).map(family -> refusal(family, gateways)).filter(words -> !words.isEmpty())
-          .findFirst().orElse("");
+      boolean added = false;
+      String refused = "";
+      for (Family family : Family.values()) {
+        try {
+          added |= allow(family, gateways);
+        } catch (KernelRefusal failure) {
+          refused = refused.isEmpty() ? failure.getMessage() : refused;
+        }
+      }
       if (!refused.isEmpty() && !refused.equals(refusal)) {
         log.warn("published ports may not answer on this node: Docker's table {} drops what leads to them, and takes no rule"
             + " of ours: {}", TABLE, refused);
       }
       refusal = refused;
-      return jumpsAdded;
+      return added;
     }
 
     /** Leaves an empty chain, which goes with the Engine's next start. */
@@ -150,18 +158,14 @@ final class MeshRouting {
           : "Docker's table " + TABLE + " drops what leads to them, and takes no rule of ours: " + refusal;
     }
 
-    private String refusal(Family family, Set<String> gateways) {
-      try {
-        String listed = node.listTable(family.table(), TABLE);
-        if (listed.contains('"' + FORWARDED + '"')) {
-          boolean asked = listed.matches("(?s).*\"target\": *\"" + OURS + "\".*");
-          node.filter(rules(family, gateways, asked));
-          jumpsAdded |= !asked;
-        }
-        return "";
-      } catch (KernelRefusal refusal) {
-        return refusal.getMessage();
+    private boolean allow(Family family, Set<String> gateways) {
+      String listed = node.listTable(family.table(), TABLE);
+      if (!listed.contains('"' + FORWARDED + '"')) {
+        return false;
       }
+      boolean asked = listed.matches("(?s).*\"target\": *\"" + OURS + "\".*");
+      node.filter(rules(family, gateways, asked));
+      return !asked;
     }
 
     /** @param asked whether Docker's chain already jumps to swarmd's chain */

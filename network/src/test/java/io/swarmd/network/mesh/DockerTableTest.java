@@ -43,8 +43,8 @@ class DockerTableTest extends MeshMachines {
     }
 
     startEngine(target.kernel().own());
-    target.mesh().repair();
-    target.mesh().repair();
+    target.mesh().repair().join();
+    target.mesh().repair().join();
     assertThat(call(client, "192.0.2.2", 8080)).startsWith("t1 ");
     assertThat(target.kernel().own().listTable("ip", "docker-bridges").split("\"jump\": *\\{\"target\": *\"swarmd\"", -1))
         .as("asked once").hasSize(2);

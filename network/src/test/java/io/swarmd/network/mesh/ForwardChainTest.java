@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ForwardChainTest {
@@ -18,8 +19,10 @@ class ForwardChainTest {
   private final Map<String, List<String>> chains = new HashMap<>();
   private final ForwardChain rules = new ForwardChain(this::iptables);
   private boolean refusing;
+  private CompletableFuture<Void> unlocked = CompletableFuture.completedFuture(null);
 
   private Optional<String> iptables(List<String> command) {
+    unlocked.join();
     List<String> chain = chains.get(command.getFirst() + " " + command.get(3));
     String rule = "-A " + String.join(" ", command.subList(3, command.size()));
     return Optional.ofNullable(chain).filter(_ -> switch (command.get(2)) {
@@ -40,8 +43,10 @@ class ForwardChainTest {
     List<String> forward = chain("iptables FORWARD", "-P FORWARD DROP");
     List<String> forward6 = chain("ip6tables FORWARD", "-P FORWARD DROP");
 
-    assertThat(rules.allow(BRIDGES)).isTrue();
-    assertThat(rules.allow(BRIDGES)).isFalse();
+    rules.allow(BRIDGES);
+    assertThat(rules.repair().join()).isFalse();
+    docker.removeLast();
+    assertThat(rules.repair().join()).isTrue();
     assertThat(docker).hasSize(7).contains("-A DOCKER-USER -o docker_gwbridge -m conntrack --ctstate DNAT -j ACCEPT");
     assertThat(forward).hasSize(1);
     assertThat(forward6).hasSize(7).contains("-A FORWARD -i swarmd-gw -j ACCEPT");
@@ -53,7 +58,7 @@ class ForwardChainTest {
   @Test
   void aChainThatDropsNothingIsLeftAlone() {
     List<String> forward = chain("iptables FORWARD", "-P FORWARD ACCEPT");
-    assertThat(rules.allow(BRIDGES)).isFalse();
+    rules.allow(BRIDGES);
     assertThat(forward).hasSize(1);
   }
 
@@ -64,7 +69,31 @@ class ForwardChainTest {
     rules.allow(BRIDGES);
     assertThat(rules.obstacle()).isEqualTo("\"iptables -w -I FORWARD -i swarmd-ingress -j ACCEPT\" fails");
     refusing = false;
-    rules.allow(BRIDGES);
+    rules.repair().join();
     assertThat(rules.obstacle()).isEmpty();
+  }
+
+  @Test
+  void nobodyWaitsForAComparisonWhileIptablesIsLocked() {
+    List<String> forward = chain("iptables FORWARD", "-P FORWARD DROP");
+    rules.allow(BRIDGES);
+    forward.removeLast();
+    unlocked = new CompletableFuture<>();
+
+    CompletableFuture<Boolean> repaired = rules.repair();
+    rules.allow(BRIDGES);
+    assertThat(repaired).isNotDone();
+
+    unlocked.complete(null);
+    assertThat(repaired.join()).isTrue();
+  }
+
+  @Test
+  void aComparisonDoesNotBringErasedRulesBack() {
+    List<String> forward = chain("iptables FORWARD", "-P FORWARD DROP");
+    rules.allow(BRIDGES);
+    rules.erase();
+    assertThat(rules.repair().join()).isFalse();
+    assertThat(forward).hasSize(1);
   }
 }

@@ -58,7 +58,7 @@ class MeshUpkeepTest extends MeshMachines {
         "this node does not answer on published port 8080/tcp: another program of this machine uses it");
 
     program.close();
-    machine.mesh().repair();
+    machine.mesh().repair().join();
     assertThat(call(client, "192.0.2.1", 8080)).startsWith("t1 ");
   }
 
@@ -76,7 +76,7 @@ class MeshUpkeepTest extends MeshMachines {
 
       assertThat(call(client, "192.0.2.1", 8080)).startsWith("t1 ");
     }
-    machine.mesh().repair();
+    machine.mesh().repair().join();
     assertThatThrownBy(() -> own.listen(new InetSocketAddress(8080))).hasMessageContaining("Address already in use");
   }
 
@@ -129,7 +129,7 @@ class MeshUpkeepTest extends MeshMachines {
     next.open(own.task(), own.outside());
     LocalTask another = start(machine, "t3", PublishMode.HOST, 9091);
     next.open(another.task(), another.outside());
-    next.repair();
+    next.repair().join();
     assertThat(call(client, "192.0.2.1", 8080)).startsWith("t1 ");
     assertThat(call(client, "2001:db8::1", 8080)).startsWith("t1 ");
     assertThat(call(client, "192.0.2.1", 9090)).startsWith("t2 ");
@@ -153,7 +153,7 @@ class MeshUpkeepTest extends MeshMachines {
 
     start(machine, "t2", PublishMode.INGRESS, 8081);
     machine.apply(state);
-    machine.mesh().repair();
+    machine.mesh().repair().join();
 
     assertThat(rules(machine)).containsAll(before).hasSize(before.size() + 4);
     assertThat(call(client, "192.0.2.1", 8081)).startsWith("t2 ");
@@ -173,7 +173,7 @@ class MeshUpkeepTest extends MeshMachines {
     machine.kernel().own().filter("delete table ip " + MeshRules.TABLE);
     assertThat(call(client, "192.0.2.1", 8080)).doesNotStartWith("t1");
 
-    machine.mesh().repair();
+    machine.mesh().repair().join();
     assertThat(call(client, "192.0.2.1", 8080)).startsWith("t1 ");
   }
 

@@ -29,13 +29,10 @@ final class DeletionWatch implements NetworkNamespace.Watch {
   private static final int EFD_CLOEXEC = 0x80000;
   private static final int POLLIN = 1;
   private static final long POLL_BYTES = 8;
-  private static final int AF_NETLINK = 16;
-  private static final int SOL_NETLINK = 270;
   private static final int ADD_MEMBERSHIP = 1;
   /** Links, then addresses, routes and rules of both families, then the settings of both. */
   private static final int[] ROUTE_GROUPS = {1, 5, 7, 8, 9, 11, 19, 24, 25};
   private static final int NFTABLES_GROUP = 7;
-  private static final int RECEIVE_BYTES = 1 << 16;
   private static final String LISTEN = "listen to changes of the kernel's network";
 
   private final int route;
@@ -58,11 +55,11 @@ final class DeletionWatch implements NetworkNamespace.Watch {
   }
 
   private static int subscribe(int protocol, int... groups) {
-    int socket = Errno.check(SystemCalls.rawSocket(AF_NETLINK, protocol), LISTEN);
+    int socket = Errno.check(SystemCalls.rawSocket(NetlinkSocket.AF_NETLINK, protocol), LISTEN);
     Errno.check(SystemCalls.bind(socket,
-        ByteBuffer.allocate(12).order(ByteOrder.nativeOrder()).putShort((short) AF_NETLINK).array()), LISTEN);
+        ByteBuffer.allocate(12).order(ByteOrder.nativeOrder()).putShort((short) NetlinkSocket.AF_NETLINK).array()), LISTEN);
     for (int group : groups) {
-      SystemCalls.setSocketOption(socket, SOL_NETLINK, ADD_MEMBERSHIP, group);
+      SystemCalls.setSocketOption(socket, NetlinkSocket.SOL_NETLINK, ADD_MEMBERSHIP, group);
     }
     return socket;
   }
@@ -75,7 +72,7 @@ final class DeletionWatch implements NetworkNamespace.Watch {
         polled.set(ValueLayout.JAVA_INT, index * POLL_BYTES, sockets[index]);
         polled.set(ValueLayout.JAVA_SHORT, index * POLL_BYTES + 4, (short) POLLIN);
       }
-      MemorySegment received = arena.allocate(RECEIVE_BYTES, Integer.BYTES);
+      MemorySegment received = arena.allocate(NetlinkSocket.RECEIVE_BYTES, Integer.BYTES);
       while (!closed.get()) {
         boolean any = POLL.call(polled.address(), sockets.length, -1).orError() > 0;
         for (int index = 0; any && index < 2; index++) {
@@ -89,21 +86,15 @@ final class DeletionWatch implements NetworkNamespace.Watch {
 
   private void receive(int socket, MemorySegment into, Supplier<Collection<Found>> links) {
     int length = SystemCalls.receive(socket, into);
-    if (length < 0) {
-      // The socket's buffer was full, so anything may have happened.
+    // A full buffer of the socket drops messages, and ours may cut one off. Then anything may have happened.
+    if (length < 0 || length >= NetlinkSocket.RECEIVE_BYTES) {
       reader.know(links.get());
       listener.accept(new Deletion.Other());
       return;
     }
-    ByteBuffer bytes = into.asSlice(0, length).asByteBuffer().order(ByteOrder.nativeOrder());
-    for (int at = 0; at + Message.HEADER_BYTES <= length; at += (bytes.getInt(at) + 3) & ~3) {
-      int size = bytes.getInt(at);
-      if (size < Message.HEADER_BYTES || at + size > length) {
-        return;
-      }
-      int type = bytes.getShort(at + 4) & 0xFFFF;
-      ByteBuffer body = bytes.slice(at + Message.HEADER_BYTES, size - Message.HEADER_BYTES).order(ByteOrder.nativeOrder());
-      (socket == route ? reader.ofRouting(type, body) : Reader.ofFilter(type, body)).ifPresent(listener);
+    for (Received message : Received.split(into.asSlice(0, length).asByteBuffer().order(ByteOrder.nativeOrder()))) {
+      (socket == route ? reader.ofRouting(message.type(), message.body()) : Reader.ofFilter(message.type(), message.body()))
+          .ifPresent(listener);
     }
   }
 

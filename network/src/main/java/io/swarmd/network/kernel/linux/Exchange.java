@@ -1,7 +1,6 @@
 package io.swarmd.network.kernel.linux;
 
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -58,18 +57,11 @@ final class Exchange {
 
   /** Processes received bytes. Answers to an earlier, interrupted exchange are ignored. */
   void receive(ByteBuffer bytes) {
-    int at = 0;
-    while (at + Message.HEADER_BYTES <= bytes.limit()) {
-      int length = bytes.getInt(at);
-      if (length < Message.HEADER_BYTES || at + length > bytes.limit()) {
-        throw new IllegalStateException("a message of the kernel says it has " + length + " bytes");
-      }
-      int answered = bytes.getInt(at + 8) - firstSequence;
+    for (Received message : Received.split(bytes)) {
+      int answered = message.sequence() - firstSequence;
       if (answered >= 0 && answered < answers.length) {
-        ByteBuffer body = bytes.slice(at + Message.HEADER_BYTES, length - Message.HEADER_BYTES);
-        take(answered, bytes.getShort(at + 4), bytes.getShort(at + 6), body.order(ByteOrder.nativeOrder()));
+        take(answered, message.type(), message.flags(), message.body());
       }
-      at += length + 3 & ~3;
     }
   }
 

@@ -39,17 +39,17 @@ final class NetlinkSocket implements AutoCloseable {
     void close();
   }
 
-  private static final int AF_NETLINK = 16;
+  static final int AF_NETLINK = 16;
   private static final int SOL_SOCKET = 1;
   private static final int SO_RCVTIMEO = 20;
   private static final int SO_SNDBUFFORCE = 32;
-  private static final int SOL_NETLINK = 270;
+  static final int SOL_NETLINK = 270;
   private static final int NETLINK_CAP_ACK = 10;
   private static final int NETLINK_EXT_ACK = 11;
 
   /** The answers to this many messages fit into any socket's buffer. */
   private static final int BATCH_MAX = 32;
-  private static final int RECEIVE_BYTES = 1 << 16;
+  static final int RECEIVE_BYTES = 1 << 16;
   /** The send buffer for transactions. The default size is enough for some thousand entries. */
   private static final int SEND_BYTES = 4 << 20;
   private static final int DUMPS_MAX = 10;
