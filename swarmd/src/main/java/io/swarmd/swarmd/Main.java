@@ -83,7 +83,7 @@ public final class Main {
       }
       case "clean" -> {
         CleanCommand clean = new CleanCommand();
-        return subcommand(first, clean, arguments, clean::run);
+        return subcommand(first, clean, arguments, () -> clean.run(System.out));
       }
       case "check" -> {
         CheckCommand check = new CheckCommand();

@@ -18,6 +18,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.TaskState;
 import io.swarmd.identity.IdentityException;
+import io.swarmd.swarmd.leave.CleanCommand;
 import io.swarmd.swarmd.leave.LeaveCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -118,6 +119,13 @@ class LeaveTest {
     swarm.join("w1", "m1", tokens().getWorker());
     awaitNodes("m1", "m1", "w1");
     await().atMost(PATIENCE).until(() -> running() == 2);
+  }
+
+  @Test
+  void cleanSaysHowToStopARunningDaemon() {
+    CleanCommand command = new CleanCommand();
+    new CommandLine(command).parseArgs("--state-dir", base.resolve("m1").toString());
+    assertThatThrownBy(() -> command.run(new PrintStream(out, true))).hasMessageContaining("systemctl stop swarmd");
   }
 
   private long running() {

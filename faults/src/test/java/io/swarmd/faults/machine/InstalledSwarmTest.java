@@ -197,7 +197,7 @@ class InstalledSwarmTest {
     assertThat(closed.succeeded()).isFalse();
     assertThat(closed.text()).contains("WARN  Engine", "FAIL  firewall   ufw closes port 4789/udp", "2377 cannot be reached");
 
-    each(machine -> machine.run(cures(closed.text(), "ufw")), MANAGER, PLAIN);
+    each(machine -> machine.run(fixes(closed.text(), "ufw")), MANAGER, PLAIN);
     join(PLAIN);
     MANAGER.run("swarmctl service create --name plain --constraint node.hostname==m3 --publish 8070:80 --stop-signal SIGUSR1 "
         + "host busybox sh /srv/server http://198.51.100.2:8080");
@@ -208,7 +208,7 @@ class InstalledSwarmTest {
     PLAIN.awaitAnswer(8090, AT_ONCE);
     PLAIN.run(WAY_OUT);
     assertThat(PLAIN.run("swarmd check")).contains("ufw allows the ports", "packets of 1500 bytes reach 198.51.100.2",
-        "traffic of tasks gets to 198.51.100.2 and back", "traffic of tasks gets to 198.51.100.3 and back");
+        "overlay traffic gets to 198.51.100.2 and back", "overlay traffic gets to 198.51.100.3 and back");
     assertThat(PLAIN.log()).doesNotContain("SWARMD_FLAGS");
   }
 
@@ -248,7 +248,7 @@ class InstalledSwarmTest {
   }
 
   /** The commands that {@code swarmd check} has printed for a firewall. */
-  private static String cures(String findings, String program) {
+  private static String fixes(String findings, String program) {
     return findings.lines().filter(line -> line.contains("nodes: " + program)).map(line -> line.substring(line.indexOf(program)))
         .collect(Collectors.joining("\n")).replace("SUBNET", "198.51.100.0/24");
   }
@@ -277,8 +277,8 @@ class InstalledSwarmTest {
   void firewalldNeedsOnlyThePortsOfNodes() {
     PLAIN.run("ufw disable; systemctl enable --now firewalld");
     String closed = PLAIN.attempt("swarmd check").text();
-    assertThat(closed).contains("firewalld closes port 4789/udp", "traffic of tasks does not get to 198.51.100.2");
-    PLAIN.run(cures(closed, "firewall-cmd"));
+    assertThat(closed).contains("firewalld closes port 4789/udp", "overlay traffic does not get to 198.51.100.2");
+    PLAIN.run(fixes(closed, "firewall-cmd"));
 
     MANAGER.awaitAnswer(8070, AT_ONCE);
     PLAIN.awaitAnswer(8070, AT_ONCE);
@@ -312,6 +312,7 @@ class InstalledSwarmTest {
   @Order(9)
   void aPurgeStopsTasksAndLeavesNothing() {
     each(machine -> {
+      assertThat(machine.attempt("swarmd clean").text()).contains("swarmd is running on /var/lib/swarmd: stop it first");
       machine.run("rm -f /srv/saved; DEBIAN_FRONTEND=noninteractive apt-get purge -y -qq swarmd");
 
       assertThat(machine.run("cat /srv/saved")).matches("m[12]");
@@ -320,6 +321,7 @@ class InstalledSwarmTest {
             | grep -E 'swarmd|httpd|wireguard|fwmark' | grep -v '^grep'
           """).text()).isEmpty();
       assertThat(machine.run("find / -xdev -name '*swarmd*' -not -path '/root/*' -not -path '/var/log/*'")).isEmpty();
+      assertThat(machine.run("ls /run")).doesNotContain("swarmd");
       machine.run("busybox httpd -p 8080 -h /srv/www; curl -sSf -m 3 127.0.0.1:8080");
     }, WORKER, PLAIN);
     assertThat(WORKER.run("docker -c default ps -q")).isEmpty();

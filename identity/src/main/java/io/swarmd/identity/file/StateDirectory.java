@@ -75,7 +75,12 @@ public final class StateDirectory implements AutoCloseable {
 
   /** The file with the managers the node knows; see {@code ManagerList}. */
   public Path managerList() {
-    return path.resolve("state.json");
+    return managerList(path);
+  }
+
+  /** The same for a directory that is not open. */
+  public static Path managerList(Path directory) {
+    return directory.resolve("state.json");
   }
 
   /**

@@ -2,6 +2,7 @@ package io.swarmd.swarmd.check;
 
 import com.sun.security.auth.module.UnixSystem;
 import io.swarmd.agent.system.ProgramOutput;
+import io.swarmd.identity.file.StateDirectory;
 import io.swarmd.identity.file.StoredNode;
 import io.swarmd.identity.remote.KnownManager;
 import io.swarmd.identity.remote.ManagerListFile;
@@ -9,13 +10,11 @@ import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.network.KnownPeer;
 import io.swarmd.network.NodeNetworks;
 import io.swarmd.network.kernel.linux.LinuxKernel;
-import io.swarmd.swarmd.flags.ConfigurationFile;
+import io.swarmd.swarmd.flags.InstalledOptions;
 import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.leave.LeaveCommand;
 import io.swarmd.swarmd.leave.NodeSocket;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,15 +23,15 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code swarmd check}. It changes nothing, and works with or without a running daemon. */
+/** {@code swarmd check}. It changes no settings, and works with or without a running daemon. */
 @Command(name = "swarmd check", sortOptions = false, usageHelpAutoWidth = true, description = {
-    "Says what this machine lacks as a node and what will get in the way, each with its cure.",
-    "Run it as root, before or after joining. It changes nothing, and ends with status 1 if a line begins with FAIL."})
+    "Says what this machine lacks as a node and what will get in the way, each with its fix.",
+    "Run it as root, before or after joining. It changes no settings, and ends with status 1 if a line begins with FAIL."})
 public final class CheckCommand {
 
-  private static final Path INSTALLED = Path.of("/etc/swarmd/swarmd.conf");
   private static final int DOCKERS_PORT = 2377;
   private static final int MOST_PORT = 65_535;
   private static final int AT_A_TIME = 32;
@@ -41,15 +40,11 @@ public final class CheckCommand {
       description = "A manager that this machine is going to join; the port is 2377 if left out")
   String joinAddress = "";
 
-  @Option(names = "--config-file", paramLabel = "FILE",
-      description = "The flags of swarmd (default /etc/swarmd/swarmd.conf, if it exists)")
-  Path configurationFile;
-
-  @Option(names = {"-d", "--state-dir"}, paramLabel = "DIR", description = "State directory, if that file does not name it")
-  Path stateDirectory;
+  @Mixin
+  InstalledOptions installed = new InstalledOptions();
 
   @Option(names = "--data-path-port", paramLabel = "PORT",
-      description = "The swarm's UDP port for the traffic of tasks (default ${DEFAULT-VALUE})")
+      description = "The swarm's UDP port for overlay traffic (default ${DEFAULT-VALUE})")
   int dataPathPort = 4789;
 
   @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help and exit")
@@ -66,7 +61,7 @@ public final class CheckCommand {
     if (new UnixSystem().getUid() != 0) {
       throw new IllegalStateException("only root can check the kernel and the firewall: run 'sudo swarmd check'");
     }
-    Options options = options();
+    Options options = installed.read();
     StoredNode node = StoredNode.in(options.stateDirectory);
     List<HostAndPort> managers = !asked.isEmpty() ? asked : managers(options, node);
     List<Port> datagrams = datagramPorts(options);
@@ -95,13 +90,10 @@ public final class CheckCommand {
     }
   }
 
-  private Options options() {
-    Path file = configurationFile != null ? configurationFile : Files.exists(INSTALLED) ? INSTALLED : null;
-    List<String> own = stateDirectory == null ? List.of() : List.of("--state-dir", stateDirectory.toString());
-    return Options.read(file == null ? own : ConfigurationFile.before(file, own));
-  }
-
   private static HostAndPort withPort(String address) {
+    if (address.contains("/")) {
+      throw new IllegalArgumentException("--join-addr: expected a host or host:port, without a scheme or a path");
+    }
     try {
       return HostAndPort.parse(address.matches(".*(]|^[^:]+):[^:]*") ? address
           : (address.contains(":") && !address.startsWith("[") ? "[" + address + "]" : address) + ":" + DOCKERS_PORT);
@@ -111,7 +103,7 @@ public final class CheckCommand {
   }
 
   private static List<KnownManager> known(Options options) {
-    return new ManagerListFile(options.stateDirectory.resolve("state.json")).read();
+    return new ManagerListFile(StateDirectory.managerList(options.stateDirectory)).read();
   }
 
   private static List<HostAndPort> managers(Options options, StoredNode node) {
@@ -128,7 +120,7 @@ public final class CheckCommand {
   }
 
   private List<Port> datagramPorts(Options options) {
-    Port data = new Port(dataPathPort, false, "the traffic of tasks");
+    Port data = new Port(dataPathPort, false, "overlay traffic");
     return options.dataPath().isOff() ? List.of()
         : options.tunnel.isOff() ? List.of(data) : List.of(data, new Port(options.tunnel.port, false, "encrypted networks"));
   }

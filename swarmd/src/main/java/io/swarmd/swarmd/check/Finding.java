@@ -3,9 +3,9 @@ package io.swarmd.swarmd.check;
 /**
  * The result of one check.
  *
- * @param cure what to do; empty if all is well
+ * @param fix what to do; empty if all is well
  */
-record Finding(Level level, String subject, String text, String cure) {
+record Finding(Level level, String subject, String text, String fix) {
 
   enum Level {
     OK,
@@ -18,16 +18,16 @@ record Finding(Level level, String subject, String text, String cure) {
     return new Finding(Level.OK, subject, text, "");
   }
 
-  static Finding warn(String subject, String text, String cure) {
-    return new Finding(Level.WARN, subject, text, cure);
+  static Finding warn(String subject, String text, String fix) {
+    return new Finding(Level.WARN, subject, text, fix);
   }
 
-  static Finding fail(String subject, String text, String cure) {
-    return new Finding(Level.FAIL, subject, text, cure);
+  static Finding fail(String subject, String text, String fix) {
+    return new Finding(Level.FAIL, subject, text, fix);
   }
 
   String lines() {
     String line = "%-5s %-10s %s".formatted(level == Level.OK ? "ok" : level, subject, text);
-    return cure.isEmpty() ? line : line + "\n" + " ".repeat(17) + "Cure: " + cure;
+    return fix.isEmpty() ? line : line + "\n" + " ".repeat(17) + "Fix: " + fix;
   }
 }

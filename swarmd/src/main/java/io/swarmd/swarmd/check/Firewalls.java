@@ -123,7 +123,7 @@ final class Firewalls {
     return found;
   }
 
-  private static Finding closed(String firewall, Port port, String cure) {
-    return port.unusable(SUBJECT, firewall + " closes", "with the SUBNET of your nodes: " + cure);
+  private static Finding closed(String firewall, Port port, String fix) {
+    return port.unusable(SUBJECT, firewall + " closes", "with the SUBNET of your nodes: " + fix);
   }
 }

@@ -152,10 +152,10 @@ final class OtherNodes {
   static Finding peer(KnownPeer peer, Port dataPath) {
     InetAddress inner = InetAddress.ofLiteral(peer.inner().toString());
     if (!Ping.isAnswered(inner, SMALL)) {
-      return Finding.warn("nodes", "traffic of tasks does not get to " + peer.machine() + " and back",
+      return Finding.warn("nodes", "overlay traffic does not get to " + peer.machine() + " and back",
           "unless that node is down or a stock Docker Engine, open " + dataPath + " on both nodes and between them");
     }
-    return Ping.isAnswered(inner, peer.mtu()) ? Finding.ok("nodes", "traffic of tasks gets to " + peer.machine() + " and back")
+    return Ping.isAnswered(inner, peer.mtu()) ? Finding.ok("nodes", "overlay traffic gets to " + peer.machine() + " and back")
         : Finding.fail("MTU", "only small packets of tasks get to " + peer.machine() + " and back",
             "give both nodes an MTU that the network between them carries");
   }

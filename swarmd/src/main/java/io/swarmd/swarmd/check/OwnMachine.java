@@ -49,10 +49,10 @@ final class OwnMachine {
       return Finding.ok("Engine", (EngineInfo.isPodman(engine) ? "Podman " : "Docker ") + version.path("Version").asText()
           + " at " + address);
     } catch (IllegalStateException away) {
-      String cure = "install and start Docker or Podman, or name its socket with --engine-addr";
+      String fix = "install and start Docker or Podman, or name its socket with --engine-addr";
       return isNamed || options.executor.equals("docker")
-          ? Finding.fail("Engine", "none answers at " + address + ": this node takes no tasks", cure)
-          : Finding.warn("Engine", "none answers at " + address + ": tasks run as processes, not in containers", cure);
+          ? Finding.fail("Engine", "none answers at " + address + ": this node takes no tasks", fix)
+          : Finding.warn("Engine", "none answers at " + address + ": tasks run as processes, not in containers", fix);
     }
   }
 

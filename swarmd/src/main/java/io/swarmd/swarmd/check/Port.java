@@ -13,9 +13,9 @@ record Port(int number, boolean tcp, String purpose, boolean certain) {
   }
 
   /** @param text says what is wrong with the port, and ends before its number */
-  Finding unusable(String subject, String text, String cure) {
+  Finding unusable(String subject, String text, String fix) {
     return new Finding(certain ? Finding.Level.FAIL : Finding.Level.WARN, subject,
-        text + " port " + this + ", needed for " + purpose, cure);
+        text + " port " + this + ", needed for " + purpose, fix);
   }
 
   String protocol() {

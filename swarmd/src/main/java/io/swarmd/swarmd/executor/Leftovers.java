@@ -13,6 +13,7 @@ import io.swarmd.swarmd.flags.TunnelOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,12 +22,18 @@ public final class Leftovers {
 
   private Leftovers() {}
 
-  /** @param directory open, so that no daemon uses it */
-  public static void remove(StateDirectory directory) {
+  /**
+   * Returns what it has removed, in words.
+   *
+   * @param directory open, so that no daemon uses it
+   */
+  public static List<String> remove(StateDirectory directory) {
+    List<String> removed = new ArrayList<>();
     Path records = ExecutorChoice.records(directory.path());
     if (ProcessExecutor.hasTasks(records)) {
       try {
         ProcessExecutor.open(records).removeAll();
+        removed.add("the tasks that were processes");
       } catch (IOException unread) {
         throw new UncheckedIOException(unread);
       }
@@ -39,7 +46,9 @@ public final class Leftovers {
           new KnownManagers(environment.random(), List.of(), _ -> { }), Optional.empty());
       try (var _ = networks.open(node.id())) {
         networks.erase();
+        removed.add("this node's packet rules, interfaces and namespaces");
       }
     }
+    return removed;
   }
 }

@@ -56,7 +56,7 @@ class FindingsTest {
   }
 
   @Test
-  void aTableOfTheAdministratorThatDropsIsNamedWithItsCure() {
+  void aTableOfTheAdministratorThatDropsIsNamedWithItsFix() {
     assertThat(firewall("nft", """
         table ip filter {
           chain FORWARD { type filter hook forward priority filter; policy drop; }
@@ -71,8 +71,8 @@ class FindingsTest {
   }
 
   @Test
-  void theLargestPacketThatPassesIsTheCure() {
-    assertThat(OtherNodes.mtu("m1", "eth0", 1500, size -> size <= 1412).cure()).startsWith("ip link set eth0 mtu 1412");
+  void theLargestPacketThatPassesIsTheFix() {
+    assertThat(OtherNodes.mtu("m1", "eth0", 1500, size -> size <= 1412).fix()).startsWith("ip link set eth0 mtu 1412");
     assertThat(OtherNodes.mtu("m1", "eth0", 1500, _ -> true).level()).isEqualTo(Level.OK);
     assertThat(OtherNodes.mtu("m1", "eth0", 1300, _ -> true).level()).isEqualTo(Level.WARN);
   }

@@ -1,0 +1,31 @@
+package io.swarmd.swarmd.flags;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** How a command finds the flags of this machine's daemon. */
+public final class InstalledOptions {
+
+  private static final Path INSTALLED = Path.of("/etc/swarmd/swarmd.conf");
+
+  @Option(names = "--config-file", paramLabel = "FILE",
+      description = "The flags of swarmd (default /etc/swarmd/swarmd.conf, if it exists)")
+  Path configurationFile;
+
+  @Option(names = {"-d", "--state-dir"}, paramLabel = "DIR", description = "State directory, in place of the one in that file")
+  Path stateDirectory;
+
+  /** The daemon's flags. */
+  public Options read() {
+    Path file = configurationFile != null ? configurationFile : Files.exists(INSTALLED) ? INSTALLED : null;
+    List<String> own = stateDirectory == null ? List.of() : List.of("--state-dir", stateDirectory.toString());
+    return Options.read(file == null ? own : ConfigurationFile.before(file, own));
+  }
+
+  /** The daemon's state directory. If it was named, no file is read, so that a broken one is not in the way. */
+  public Path stateDirectory() {
+    return stateDirectory != null ? stateDirectory : read().stateDirectory;
+  }
+}
