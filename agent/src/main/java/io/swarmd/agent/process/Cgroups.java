@@ -25,6 +25,7 @@ sealed interface Cgroups {
   long PERIOD_MICROS = 100_000;
 
   String PARENT = "swarmd";
+  List<String> LIMITING = List.of("cpu", "memory", "pids");
 
   /** How long to wait for the remaining processes of a group to end. */
   Duration ENDING_LIMIT = Duration.ofSeconds(2);
@@ -90,8 +91,8 @@ sealed interface Cgroups {
     }
   }
 
-  /** Whether limits can be enforced here. */
-  boolean areAvailable();
+  /** Those of the controllers cpu, memory and pids that can enforce limits here. Some kernels boot without one of them. */
+  List<String> controllers();
 
   /** Whether the kernel killed a process of the task because it reached its memory limit. */
   boolean ranOutOfMemory(String taskId);
@@ -162,8 +163,8 @@ sealed interface Cgroups {
     }
 
     @Override
-    public boolean areAvailable() {
-      return false;
+    public List<String> controllers() {
+      return List.of();
     }
 
     @Override
@@ -179,17 +180,22 @@ sealed interface Cgroups {
     public List<Path> create(String taskId, Resources limits, long processesMax) throws IOException {
       Path parent = root.resolve(PARENT);
       Path group = parent.resolve(taskId);
+      List<String> controllers = controllers();
+      if (controllers.isEmpty()) {
+        return List.of();
+      }
       Files.createDirectories(parent);
-      Files.writeString(root.resolve("cgroup.subtree_control"), "+cpu +memory +pids");
-      Files.writeString(parent.resolve("cgroup.subtree_control"), "+cpu +memory +pids");
+      for (Path above : List.of(root, parent)) {
+        Files.writeString(above.resolve("cgroup.subtree_control"), "+" + String.join(" +", controllers));
+      }
       Files.createDirectories(group);
-      if (limits.getMemoryBytes() > 0) {
+      if (limits.getMemoryBytes() > 0 && controllers.contains("memory")) {
         Files.writeString(group.resolve("memory.max"), Long.toString(limits.getMemoryBytes()));
       }
-      if (limits.getNanoCpus() > 0) {
+      if (limits.getNanoCpus() > 0 && controllers.contains("cpu")) {
         Files.writeString(group.resolve("cpu.max"), quotaMicros(limits.getNanoCpus()) + " " + PERIOD_MICROS);
       }
-      if (processesMax > 0) {
+      if (processesMax > 0 && controllers.contains("pids")) {
         Files.writeString(group.resolve("pids.max"), Long.toString(processesMax));
       }
       return List.of(group.resolve("cgroup.procs"));
@@ -231,8 +237,13 @@ sealed interface Cgroups {
     }
 
     @Override
-    public boolean areAvailable() {
-      return true;
+    public List<String> controllers() {
+      try {
+        return LIMITING.stream().filter(List.of(Files.readString(root.resolve("cgroup.controllers")).split("\\s+"))::contains)
+            .toList();
+      } catch (IOException unread) {
+        return List.of();
+      }
     }
 
     @Override
@@ -256,7 +267,7 @@ sealed interface Cgroups {
             entrance.resolveSibling("cpu.cfs_quota_us"), Long.toString(quotaMicros(limits.getNanoCpus())));
         entrances.add(entrance);
       }
-      if (processesMax > 0) {
+      if (processesMax > 0 && controllers().contains("pids")) {
         entrances.add(group("pids", taskId, "pids.max", processesMax));
       }
       return entrances;
@@ -296,8 +307,8 @@ sealed interface Cgroups {
     }
 
     @Override
-    public boolean areAvailable() {
-      return true;
+    public List<String> controllers() {
+      return LIMITING.stream().filter(name -> Files.isDirectory(root.resolve(name))).toList();
     }
 
     @Override

@@ -174,9 +174,9 @@ public final class ProcessExecutor implements TaskExecutor {
     }
   }
 
-  /** Whether this process can enforce the limits of tasks. */
-  public static boolean canLimit() {
-    return Signals.isRoot() && Cgroups.at(CGROUPS).areAvailable();
+  /** Whether this process can limit the memory of tasks. */
+  public static boolean canLimitMemory() {
+    return Signals.isRoot() && Cgroups.at(CGROUPS).controllers().contains("memory");
   }
 
   /** Stops and deletes a task whose removal was interrupted. */

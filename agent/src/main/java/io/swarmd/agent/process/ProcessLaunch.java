@@ -127,13 +127,15 @@ final class ProcessLaunch {
   }
 
   private List<Path> cgroups() throws IOException {
-    boolean limited =
-        spec.limits().getMemoryBytes() > 0 || spec.limits().getNanoCpus() > 0 || spec.processesMax() > 0;
-    if (!limited) {
+    Map<String, Long> asked =
+        Map.of("cpu", spec.limits().getNanoCpus(), "memory", spec.limits().getMemoryBytes(), "pids", spec.processesMax());
+    List<String> needed = Cgroups.LIMITING.stream().filter(controller -> asked.get(controller) > 0).toList();
+    if (needed.isEmpty()) {
       return List.of();
     }
-    if (!context.cgroups().areAvailable()) {
-      log.warn("task {} runs without its limits: this node cannot use control groups", taskId);
+    List<String> missing = needed.stream().filter(controller -> !context.cgroups().controllers().contains(controller)).toList();
+    if (!missing.isEmpty()) {
+      log.warn("task {} runs without its limits: this node cannot use control groups for {}", taskId, String.join(", ", missing));
     }
     boolean oneMore = spec.processesMax() > 0 && context.namespaces().available();
     // The shell that runs the namespaces does not count as a process of the task.

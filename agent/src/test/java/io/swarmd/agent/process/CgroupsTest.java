@@ -29,7 +29,7 @@ class CgroupsTest {
 
   @Test
   void theUnifiedTreeHasOneGroupForATask() throws IOException {
-    Files.createFile(root.resolve("cgroup.controllers"));
+    Files.writeString(root.resolve("cgroup.controllers"), "cpuset cpu io memory pids\n");
     Files.createFile(root.resolve("cgroup.subtree_control"));
     Cgroups cgroups = Cgroups.at(root);
     assertThat(cgroups.create("t1", LIMITS, 20)).containsExactly(root.resolve("swarmd/t1/cgroup.procs"));
@@ -39,6 +39,18 @@ class CgroupsTest {
     assertThat(root.resolve("swarmd/t1/memory.max")).content().isEqualTo("67108864");
     assertThat(root.resolve("swarmd/t1/cpu.max")).content().isEqualTo("150000 100000");
     assertThat(root.resolve("swarmd/t1/pids.max")).content().isEqualTo("20");
+  }
+
+  @Test
+  void aLimitWithoutItsControllerIsLeftOut() throws IOException {
+    Files.writeString(root.resolve("cgroup.controllers"), "cpuset cpu io pids\n");
+    Files.createFile(root.resolve("cgroup.subtree_control"));
+    Cgroups.at(root).create("t1", LIMITS, 20);
+    assertThat(root.resolve("cgroup.subtree_control")).content().isEqualTo("+cpu +pids");
+    assertThat(root.resolve("swarmd/t1").toFile().list()).containsExactlyInAnyOrder("cpu.max", "pids.max");
+
+    Files.writeString(root.resolve("cgroup.controllers"), "\n");
+    assertThat(Cgroups.at(root).create("t2", LIMITS, 20)).isEmpty();
   }
 
   @ParameterizedTest
@@ -89,7 +101,7 @@ class CgroupsTest {
 
   @Test
   void withoutEitherNothingIsLimited() {
-    assertThat(Cgroups.at(root).areAvailable()).isFalse();
+    assertThat(Cgroups.at(root).controllers()).isEmpty();
   }
 
   @Test

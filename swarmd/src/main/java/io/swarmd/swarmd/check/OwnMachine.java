@@ -83,13 +83,8 @@ final class OwnMachine {
   }
 
   private static Finding limits() {
-    try {
-      boolean hasMemory = !Files.exists(CONTROLLERS) || Files.readString(CONTROLLERS).contains("memory");
-      if (ProcessExecutor.canLimit() && hasMemory) {
-        return Finding.ok("limits", Files.exists(CONTROLLERS) ? "cgroup v2" : "cgroup v1");
-      }
-    } catch (IOException unread) {
-      // Then they cannot be used either.
+    if (ProcessExecutor.canLimitMemory()) {
+      return Finding.ok("limits", Files.exists(CONTROLLERS) ? "cgroup v2" : "cgroup v1");
     }
     return Finding.warn("limits", "control groups cannot limit memory here",
         "boot with cgroup_enable=memory; in a container, make /sys/fs/cgroup writable");
