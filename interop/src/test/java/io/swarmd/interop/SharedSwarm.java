@@ -1,12 +1,11 @@
 package io.swarmd.interop;
 
-
 import io.swarmd.agent.engine.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
@@ -14,7 +13,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * Provides a swarm that all tests of a run share: either two Engines with three {@code swarmd} managers, or a swarm managed by
  * an Engine. Each test must leave all nodes up and no services. The tests are skipped if no Engine can run.
  */
-final class SharedSwarm implements BeforeAllCallback, ParameterResolver {
+final class SharedSwarm implements BeforeAllCallback, AfterAllCallback, ParameterResolver {
 
   /** Lock for tests that use the swarm with {@code swarmd} managers, which run one after the other. */
   static final String OURS = "a swarm of ours";
@@ -37,6 +36,11 @@ final class SharedSwarm implements BeforeAllCallback, ParameterResolver {
   }
 
   @Override
+  public void afterAll(ExtensionContext context) throws Exception {
+    SharedSwarms.leave(context);
+  }
+
+  @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     Class<?> kind = parameter.getParameter().getType();
     return kind == EngineSwarm.class || kind == StockManager.class;
@@ -45,8 +49,7 @@ final class SharedSwarm implements BeforeAllCallback, ParameterResolver {
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
     Class<?> kind = parameter.getParameter().getType();
-    return context.getRoot().getStore(Namespace.create(SharedSwarm.class))
-        .getOrComputeIfAbsent(kind, SharedSwarm::start, Shared.class).swarm();
+    return SharedSwarms.get(context, Shared.class, () -> start(kind)).swarm();
   }
 
   private static Shared start(Class<?> kind) {

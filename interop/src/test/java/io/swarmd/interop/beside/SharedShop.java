@@ -1,15 +1,15 @@
 package io.swarmd.interop.beside;
 
-
 import io.swarmd.agent.engine.Engine;
 import io.swarmd.agent.engine.Machine;
+import io.swarmd.interop.SharedSwarms;
 import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.interop.stack.Shop;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * Provides a shop that all tests of a run share. Its tasks are containers on three machines with an Engine, all of which are
  * managers. Each test must leave it working and all machines up.
  */
-final class SharedShop implements BeforeAllCallback, ParameterResolver {
+final class SharedShop implements BeforeAllCallback, AfterAllCallback, ParameterResolver {
 
   /** Lock for tests of this shop, which run one after the other. */
   static final String LOCK = "the shop on machines with an Engine";
@@ -40,14 +40,18 @@ final class SharedShop implements BeforeAllCallback, ParameterResolver {
   }
 
   @Override
+  public void afterAll(ExtensionContext context) throws Exception {
+    SharedSwarms.leave(context);
+  }
+
+  @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     return parameter.getParameter().getType() == Shop.class || parameter.getParameter().getType() == Engines.class;
   }
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    Shared shared = context.getRoot().getStore(Namespace.create(SharedShop.class))
-        .getOrComputeIfAbsent(Shared.class, kind -> open(), Shared.class);
+    Shared shared = SharedSwarms.get(context, Shared.class, SharedShop::open);
     return parameter.getParameter().getType() == Shop.class ? shared.shop() : shared.engines();
   }
 

@@ -1,12 +1,12 @@
 package io.swarmd.interop.stack;
 
-
 import io.swarmd.agent.engine.Machine;
+import io.swarmd.interop.SharedSwarms;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * Provides a shop that all tests of a run share, on three machines without an Engine, all of which are managers. Each test must
  * leave it working and all machines up.
  */
-final class SharedShop implements BeforeAllCallback, ParameterResolver {
+final class SharedShop implements BeforeAllCallback, AfterAllCallback, ParameterResolver {
 
   /** Lock for tests of this shop, which run one after the other. */
   static final String LOCK = "the shop on machines without an Engine";
@@ -34,14 +34,18 @@ final class SharedShop implements BeforeAllCallback, ParameterResolver {
   }
 
   @Override
+  public void afterAll(ExtensionContext context) throws Exception {
+    SharedSwarms.leave(context);
+  }
+
+  @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     return parameter.getParameter().getType() == Shop.class;
   }
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    return context.getRoot().getStore(Namespace.create(SharedShop.class))
-        .getOrComputeIfAbsent(Shop.class, kind -> new Shared(open()), Shared.class).shop();
+    return SharedSwarms.get(context, Shared.class, () -> new Shared(open())).shop();
   }
 
   private static Shop open() {
