@@ -127,4 +127,14 @@ class NoLeaderTest {
     assertThat(waiting.isDone()).isTrue();
     assertThat(waiting.get().getNodesList()).isEmpty();
   }
+
+  /** Another leader may have created the object meanwhile. */
+  @Test
+  void aLeaderThatIsCutOffDoesNotReportMissingObjects() {
+    control.store.group().isolate(0);
+    control.environment.runDue();
+    control.refused(Status.Code.UNKNOWN, "raft: failed to process the request: node lost leader status",
+        stub -> stub.updateNode(UpdateNodeRequest.newBuilder().setNodeId("n1").setNodeVersion(Version.newBuilder())
+            .setSpec(NodeSpec.getDefaultInstance()).build()));
+  }
 }

@@ -35,6 +35,11 @@ public final class Calls {
 
   /** Attempts of a read barrier while there is a leader. */
   private static final int BARRIER_TRIES = 3;
+  /** The refusals that depend on the state, and after which nothing was written. */
+  private static final Set<StoreException.Reason> OF_STATE = Set.of(StoreException.Reason.EXISTS, StoreException.Reason.NOT_FOUND,
+      StoreException.Reason.NAME_CONFLICT, StoreException.Reason.OUT_OF_SEQUENCE);
+  private static final Set<Status.Code> CODES_OF_STATE = Set.of(Status.Code.NOT_FOUND, Status.Code.ALREADY_EXISTS,
+      Status.Code.INVALID_ARGUMENT, Status.Code.FAILED_PRECONDITION, Status.Code.PERMISSION_DENIED);
 
   private final Store store;
   private final Executor workers;
@@ -93,17 +98,44 @@ public final class Calls {
       StreamObserver<R> observer, Supplier<Function<StoreView, CompletableFuture<Function<Transaction, R>>>> prepare) {
     answer(observer, () -> {
       Function<StoreView, CompletableFuture<Function<Transaction, R>>> rule = prepare.get();
-      if (store.leading().isPresent()) {
-        Optional<User> user = CallingUser.current();
-        Context call = Context.current();
-        return rule.apply(policy.visibleTo(user, store.view()))
-            .thenCompose(closure -> written(Author.sign(call, checked(closure, user))));
+      Optional<Long> term = store.leading();
+      if (term.isPresent()) {
+        return decided(rule).exceptionallyCompose(failure -> confirmed(failure, term));
       }
       // A newly elected leader that is not ready yet also gets calls, and may not know all objects.
       return written(transaction -> {
         throw new StoreException(StoreException.Reason.NOT_LEADER);
       });
     });
+  }
+
+  private <R> CompletableFuture<R> decided(Function<StoreView, CompletableFuture<Function<Transaction, R>>> rule) {
+    Optional<User> user = CallingUser.current();
+    Context call = Context.current();
+    try {
+      return rule.apply(policy.visibleTo(user, store.view()))
+          .thenCompose(closure -> written(Author.sign(call, checked(closure, user))));
+    } catch (RuntimeException refused) {
+      return CompletableFuture.failedFuture(refused);
+    }
+  }
+
+  /**
+   * A refusal is a read: a leader that was replaced and does not know it yet would miss objects that exist. So it is sent only
+   * once this manager is known to lead still.
+   */
+  private <R> CompletableFuture<R> confirmed(Throwable failure, Optional<Long> term) {
+    Throwable cause = FailureCause.of(failure);
+    if (cause instanceof StoreException refused ? !OF_STATE.contains(refused.reason())
+        : !CODES_OF_STATE.contains(Status.fromThrowable(cause).getCode())) {
+      return CompletableFuture.failedFuture(cause);
+    }
+    CompletableFuture<R> answer = new CompletableFuture<>();
+    waiting.add(answer);
+    store.readBarrier().whenCompleteAsync((_, unconfirmed) -> answer.completeExceptionally(
+        unconfirmed == null && store.leading().equals(term) ? cause : new StoreException(StoreException.Reason.NOT_LEADER)),
+        workers);
+    return answer;
   }
 
   /** The rights are those of the head, so a change of the policy counts for the very next write. */

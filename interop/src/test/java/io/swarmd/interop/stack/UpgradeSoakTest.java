@@ -67,7 +67,8 @@ class UpgradeSoakTest {
   private Swarmd node(BuiltProgram program, String name, String... flags) {
     Machine machine = lan.machine(name);
     Swarmd node = new Swarmd(program, machine, lan.address(machine), folder.path().resolve(name), Stream.concat(
-        Stream.of("--hostname", name, "--executor", "process"), Stream.of(flags)).toArray(String[]::new));
+        Stream.of("--hostname", name, "--executor", "process", "--election-tick", "40"), Stream.of(flags))
+        .toArray(String[]::new));
     nodes.add(node);
     return node;
   }
@@ -117,6 +118,8 @@ class UpgradeSoakTest {
     BuiltProgram released = ReleasedBuild.program(release, "swarmd");
     Swarmd first = node(released, "m1", "--autolock");
     swarm().awaitReady("m1");
+    // As the manual says for slow machines.
+    swarm().swarmctl().shows("cluster", "update", "default", "--heartbeatperiod", "60s");
     String manager = swarm().tokens().getManager();
     String worker = swarm().tokens().getWorker();
     join(released, "m2", first, manager);
