@@ -1,6 +1,7 @@
 package io.swarmd.compose.file;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -16,12 +17,27 @@ public interface FileAccess {
 
   boolean isFile(Path path);
 
+  /** Devices and pipes have no size, so the bytes are counted. */
+  private static byte[] limited(InputStream content) throws IOException {
+    int mebibytes = 16;
+    byte[] bytes = content.readNBytes((mebibytes << 20) + 1);
+    if (bytes.length > mebibytes << 20) {
+      throw new IOException("it is larger than " + mebibytes + " MiB");
+    }
+    return bytes;
+  }
+
   /** Those of this machine. */
   static FileAccess local() {
     return new FileAccess() {
       @Override
       public byte[] read(Path file) throws IOException {
-        return file.equals(STANDARD_INPUT) ? System.in.readAllBytes() : Files.readAllBytes(file);
+        if (file.equals(STANDARD_INPUT)) {
+          return limited(System.in);
+        }
+        try (InputStream content = Files.newInputStream(file)) {
+          return limited(content);
+        }
       }
 
       @Override

@@ -24,6 +24,8 @@ final class Consistency {
       "pids_limit", List.of("resources", "limits", "pids"),
       "mem_reservation", List.of("resources", "reservations", "memory"));
 
+  private static final int LONGEST_CHAIN = 500;
+
   private final Fields project;
   private final Fields services;
   private final Set<String> inactive;
@@ -144,6 +146,9 @@ final class Consistency {
     if (before >= 0) {
       root.child("services").child(name).child("depends_on").error(((Fields) services.get(name)).get("depends_on").place(),
           "makes a dependency cycle: " + String.join(" -> ", path.subList(before, path.size())));
+    } else if (path.size() > LONGEST_CHAIN) {
+      root.child("services").child(path.getFirst()).child("depends_on").error(services.get(path.getFirst()).place(),
+          "begins a chain of more than " + LONGEST_CHAIN + " services");
     } else if (done.add(name) && services.get(name) instanceof Fields service
         && service.get("depends_on") instanceof Fields needed) {
       needed.fields().keySet().forEach(other -> follow(other, path, done));

@@ -12,8 +12,10 @@ import io.swarmd.compose.yaml.Value.Replacement;
 import io.swarmd.compose.yaml.Value.Scalar;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -23,9 +25,20 @@ final class Extends {
 
   private record Link(Path file, String service) {}
 
-  /** Services of a file in long form, by name; null where there is none. */
-  private record Source(Path file, Function<String, Value> services) {}
+  /**
+   * @param services those of a file in long form, by name; null where there is none
+   * @param whole those that were extended already, so that a chain is followed once
+   */
+  private record Source(Path file, Function<String, Value> services, Map<String, Value> whole) {
 
+    Source(Path file, Function<String, Value> services) {
+      this(file, services, new HashMap<>());
+    }
+  }
+
+  private static final int LONGEST_CHAIN = 1000;
+
+  private final Map<Path, Source> others = new HashMap<>();
   private final Sources sources;
   private final String home;
   private final Variables variables;
@@ -62,17 +75,24 @@ final class Extends {
       throw new ComposeException(new Problem(place, attribute, "makes a circle: " + links.stream()
           .map(link -> link.service + " in " + sources.name(link.file)).collect(Collectors.joining(" extends "))));
     }
+    if (links.size() > LONGEST_CHAIN) {
+      throw new ComposeException(new Problem(place, attribute, "is in a chain of more than " + LONGEST_CHAIN + " services"));
+    }
     if (!(base.get("service") instanceof Scalar(String baseName, Place _))) {
       throw new ComposeException(new Problem(place, attribute, "lacks service: write service: NAME"));
     }
     Source from = base.get("file") instanceof Scalar(String path, Place _)
-        ? other(Sources.local(path, place, attribute), place, attribute) : source;
+        ? others.computeIfAbsent(Sources.local(path, place, attribute), file -> other(file, place, attribute)) : source;
+    if (from.whole.containsKey(baseName)) {
+      return ComposeForm.SERVICE.merged(from.whole.get(baseName), fields.without("extends"));
+    }
     Value extending = from.services.apply(baseName);
     if (extending == null) {
       throw new ComposeException(new Problem(place, attribute,
           "names the service " + baseName + ", which is not in " + sources.name(from.file)));
     }
     Value whole = Value.unmarked(extended(extending, baseName, from, links));
+    from.whole.put(baseName, whole);
     return ComposeForm.SERVICE.merged(whole, fields.without("extends"));
   }
 

@@ -18,9 +18,13 @@ import java.util.SequencedMap;
 /** Puts variables into the texts of a document. Names of attributes stay as they are. */
 final class Interpolation {
 
+  /** What a value counts without its text. */
+  private static final int VALUE_SIZE = 32;
+
   private Interpolation() {}
 
   static Value fill(Value value, Variables variables, Attribute at) {
+    at.report().count(value.place(), VALUE_SIZE);
     return switch (value) {
       case Scalar(Object content, Place place) when content instanceof String text && text.indexOf('$') >= 0 ->
           new Scalar(fill(text, place, variables, at), place);
@@ -44,7 +48,9 @@ final class Interpolation {
 
   private static String fill(String text, Place place, Variables variables, Attribute at) {
     try {
-      return Template.fill(text, variables::get, name -> at.report().unset(place, name));
+      String filled = Template.fill(text, variables::get, name -> at.report().unset(place, name));
+      at.report().count(place, Math.max(text.length(), filled.length()));
+      return filled;
     } catch (Template.Failure failure) {
       at.error(place, "cannot be filled: " + failure.getMessage());
       return text;

@@ -22,8 +22,12 @@ final class Loader {
 
   private static final List<String> RESOURCES = List.of("services", "networks", "volumes", "configs", "secrets", "models");
 
+  private static final int MOST_INCLUDES = 1000;
+  private static final int DEEPEST = 100;
+
   private final Sources sources;
   private final String home;
+  private int includes;
 
   /** @param home of the user; null if it is not known */
   Loader(Sources sources, String home) {
@@ -63,11 +67,11 @@ final class Loader {
   /** With what it includes. Its own attributes win, then those of what it includes first. */
   private Fields included(Fields document, Path directory, Variables variables, List<Path> including) {
     Fields file = (Fields) new RelativePaths(directory, home).ofFile(document);
-    if (!(Value.unmarked(file.get("include")) instanceof Items(List<Value> includes, Place _))) {
+    if (!(Value.unmarked(file.get("include")) instanceof Items(List<Value> named, Place _))) {
       return file;
     }
     Value all = file.without("include");
-    for (Value include : includes) {
+    for (Value include : named) {
       all = ComposeForm.FILE.merged(resources(include((Fields) include, variables, including)), all);
     }
     return (Fields) all;
@@ -79,9 +83,14 @@ final class Loader {
     if (files.isEmpty()) {
       throw new ComposeException(new Problem(place, "include", "lacks path: write path: other/compose.yaml"));
     }
-    if (including.contains(files.getFirst())) {
-      List<Path> circle = new ArrayList<>(including.subList(including.indexOf(files.getFirst()), including.size()));
-      circle.add(files.getFirst());
+    if (++includes > MOST_INCLUDES || including.size() > DEEPEST) {
+      throw new ComposeException(new Problem(place, "include", including.size() > DEEPEST
+          ? "is nested more than " + DEEPEST + " deep" : "is used more than " + MOST_INCLUDES + " times in this project"));
+    }
+    Path again = files.stream().filter(including::contains).findFirst().orElse(null);
+    if (again != null) {
+      List<Path> circle = new ArrayList<>(including.subList(including.indexOf(again), including.size()));
+      circle.add(again);
       throw new ComposeException(new Problem(place, "include", "makes a circle: "
           + String.join(" includes ", circle.stream().map(sources::name).toList())));
     }

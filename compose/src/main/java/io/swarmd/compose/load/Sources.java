@@ -78,8 +78,10 @@ public final class Sources {
   Map<String, String> variables(Path file, String format, Problem missing, UnaryOperator<String> outer,
       Map<String, String> earlier) {
     String text = text(file, missing);
-    return format.equals("raw") ? EnvFile.readRaw(text, name(file), outer, earlier)
+    Map<String, String> read = format.equals("raw") ? EnvFile.readRaw(text, name(file), outer, earlier)
         : EnvFile.read(text, name(file), outer, earlier);
+    report.count(new Place(name(file), 0), Math.max(text.length(), read.values().stream().mapToLong(String::length).sum()));
+    return read;
   }
 
   private String text(Path file, Problem missing) {

@@ -11,6 +11,9 @@ import java.util.SequencedSet;
 /** Gathers what is wrong, so that users see all of it at once. */
 public final class Report {
 
+  private static final long MOST_MEBIBYTES = 64;
+
+  private long size;
   private final SequencedSet<Problem> errors = new LinkedHashSet<>();
   private final SequencedSet<Problem> warnings = new LinkedHashSet<>();
   /** By file. */
@@ -22,6 +25,19 @@ public final class Report {
    * @param place of the first
    */
   private record Unset(Place place, SequencedSet<String> names) {}
+
+  /**
+   * Counts what was made of the files. Aliases, variables, includes and shared files multiply each other, so they have one limit.
+   *
+   * @throws ComposeException past the limit
+   */
+  public void count(Place place, long characters) {
+    size += characters;
+    if (size > MOST_MEBIBYTES << 20) {
+      throw new ComposeException(new Problem(place, "",
+          "aliases, variables and included files make more than " + MOST_MEBIBYTES + " MiB of this project"));
+    }
+  }
 
   public void error(Problem problem) {
     errors.add(problem);

@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
  */
 public final class EnvFile {
 
+  private static final long MOST_MEBIBYTES = 16;
   private static final String BLANKS = "\t\u000B\f\r \u0085\u00A0";
 
   private final String text;
@@ -20,6 +21,7 @@ public final class EnvFile {
   private final UnaryOperator<String> outer;
   private final Map<String, String> values;
   private int at;
+  private long size;
 
   private EnvFile(String text, String file, UnaryOperator<String> outer, Map<String, String> earlier) {
     this.text = text;
@@ -63,6 +65,10 @@ public final class EnvFile {
   private void put(String name, String value) {
     if (value != null) {
       values.put(name, value);
+      size += value.length();
+      if (size > MOST_MEBIBYTES << 20) {
+        throw failed("the values of this file make more than " + MOST_MEBIBYTES + " MiB");
+      }
     }
   }
 
@@ -72,12 +78,9 @@ public final class EnvFile {
   }
 
   private boolean skipToName() {
-    while (at < text.length() && (Character.isWhitespace(text.charAt(at)) || isBlank(text.charAt(at)))) {
-      at++;
-    }
-    if (at < text.length() && text.charAt(at) == '#') {
-      at = endOfLine();
-      return skipToName();
+    while (at < text.length()
+        && (Character.isWhitespace(text.charAt(at)) || isBlank(text.charAt(at)) || text.charAt(at) == '#')) {
+      at = text.charAt(at) == '#' ? endOfLine() : at + 1;
     }
     return at < text.length();
   }

@@ -9,6 +9,9 @@ import java.util.function.UnaryOperator;
  */
 public final class Template {
 
+  private static final int MOST_MEBIBYTES = 4;
+  private static final int DEEPEST = 100;
+
   /** Why a text cannot be filled. */
   public static final class Failure extends Exception {
     private static final long serialVersionUID = 1;
@@ -20,6 +23,7 @@ public final class Template {
 
   private final UnaryOperator<String> variables;
   private final Consumer<String> unset;
+  private int depth;
 
   private Template(UnaryOperator<String> variables, Consumer<String> unset) {
     this.variables = variables;
@@ -35,7 +39,10 @@ public final class Template {
   }
 
   private String fill(String text) throws Failure {
-    StringBuilder filled = new StringBuilder(text.length());
+    if (++depth > DEEPEST) {
+      throw new Failure("variables are nested more than " + DEEPEST + " deep");
+    }
+    StringBuilder filled = new StringBuilder();
     int at = 0;
     for (int dollar = text.indexOf('$'); dollar >= 0; dollar = text.indexOf('$', at)) {
       filled.append(text, at, dollar);
@@ -51,17 +58,21 @@ public final class Template {
         at = endOfName(text, dollar + 1);
         filled.append(at == dollar + 1 ? "$" : value(text.substring(dollar + 1, at)));
       }
+      if (filled.length() > MOST_MEBIBYTES << 20) {
+        throw new Failure("variables make more than " + MOST_MEBIBYTES + " MiB of this text");
+      }
     }
+    depth--;
     return filled.append(text, at, text.length()).toString();
   }
 
   /** The brace that closes this one. Braces of a default, as in JSON, come in pairs; if they do not, the last one closes. */
   private static int end(String text, int brace) throws Failure {
-    int depth = 0;
+    int open = 0;
     for (int i = brace; i < text.length(); i++) {
       if (text.charAt(i) == '{') {
-        depth++;
-      } else if (text.charAt(i) == '}' && --depth == 0) {
+        open++;
+      } else if (text.charAt(i) == '}' && --open == 0) {
         return i;
       }
     }

@@ -7,16 +7,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.ConstructNode;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.composer.Composer;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.parser.Parser;
+import org.snakeyaml.engine.v2.parser.ParserImpl;
 import org.snakeyaml.engine.v2.resolver.ScalarResolver;
+import org.snakeyaml.engine.v2.scanner.ScannerImpl;
+import org.snakeyaml.engine.v2.scanner.StreamReader;
 import org.snakeyaml.engine.v2.schema.Schema;
+import org.snakeyaml.engine.v2.tokens.Token;
 
 /** Makes nodes of text, and says in plain words where it is no YAML. */
 final class YamlParser {
@@ -27,6 +38,10 @@ final class YamlParser {
   static final Pattern PASTED_BLANK = Pattern.compile("^[\\s-]*\u00A0|:\u00A0|\u00A0$");
   static final String PASTED = "has a non-breaking space, as pasted from a web page: type a blank instead";
 
+  static final int DEEPEST = 100;
+  static final String TOO_DEEP = "lists and maps are nested more than " + DEEPEST + " deep here";
+  /** Each costs a reading of the whole file. */
+  private static final int MOST_SINGLE_TABS = 100;
   private static final Pattern INDENTED_BY_TAB = Pattern.compile("^ *\\t\\s*\\S");
   private static final String TAB = "'\\t(TAB)'";
 
@@ -37,20 +52,86 @@ final class YamlParser {
     LoadSettings settings = LoadSettings.builder().setLabel(file).setSchema(new NothingResolved())
         .setMaxAliasesForCollections(Integer.MAX_VALUE).build();
     String current = text;
-    while (true) {
+    for (int tabs = 0; ; tabs++) {
       try {
         List<Node> documents = new ArrayList<>();
-        new Compose(settings).composeAllFromString(current).forEach(documents::add);
+        Parser events = new ParserImpl(settings, new StreamReader(settings, current));
+        new Composer(settings, new DepthLimit(events, file)).forEachRemaining(documents::add);
         return documents;
       } catch (MarkedYamlEngineException failure) {
         String without = withoutTab(current, failure);
-        if (without == null) {
+        if (without == null || tabs > MOST_SINGLE_TABS) {
           throw new ComposeException(problem(current, file, failure));
         }
-        current = without;
+        current = tabs == 0 ? withoutTabs(without, settings) : without;
       } catch (YamlEngineException failure) {
         throw new ComposeException(new Problem(new Place(file, 0), "", "this file cannot be read: " + failure.getMessage()));
       }
+    }
+  }
+
+  /** With blanks for all tabs between values. Where the values are is found in a copy that has only indenting tabs. */
+  private static String withoutTabs(String text, LoadSettings settings) {
+    int[] original = text.codePoints().toArray();
+    String blanked = Stream.of(text.split("\n", -1)).map(line -> {
+      String content = line.stripLeading();
+      int indentation = content.isEmpty() || content.startsWith("#") ? 0 : line.length() - content.length();
+      return line.substring(0, indentation) + line.substring(indentation).replace('\t', ' ');
+    }).collect(Collectors.joining("\n"));
+    int[] result = blanked.codePoints().toArray();
+    int known = 0;
+    try {
+      for (ScannerImpl tokens = new ScannerImpl(settings, new StreamReader(settings, blanked)); tokens.hasNext(); ) {
+        Token token = tokens.next();
+        int start = token.getStartMark().orElseThrow().getIndex();
+        known = Math.max(known, token.getEndMark().orElseThrow().getIndex());
+        if (token.getTokenId() == Token.ID.Scalar) {
+          System.arraycopy(original, start, result, start, known - start);
+        }
+      }
+    } catch (YamlEngineException malformed) {
+      // The next reading says why.
+      System.arraycopy(original, known, result, known, original.length - known);
+    }
+    return new String(result, 0, result.length);
+  }
+
+  /** The library makes nodes by recursion. */
+  private static final class DepthLimit implements Parser {
+
+    private final Parser events;
+    private final String file;
+    private int depth;
+
+    DepthLimit(Parser events, String file) {
+      this.events = events;
+      this.file = file;
+    }
+
+    @Override
+    public boolean checkEvent(Event.ID choice) {
+      return events.checkEvent(choice);
+    }
+
+    @Override
+    public Event peekEvent() {
+      return events.peekEvent();
+    }
+
+    @Override
+    public boolean hasNext() {
+      return events.hasNext();
+    }
+
+    @Override
+    public Event next() {
+      Event event = events.next();
+      depth += event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
+      if (depth > DEEPEST) {
+        int line = event.getStartMark().map(mark -> mark.getLine() + 1).orElse(0);
+        throw new ComposeException(new Problem(new Place(file, line), "", TOO_DEEP));
+      }
+      return event;
     }
   }
 

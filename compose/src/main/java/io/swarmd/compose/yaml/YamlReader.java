@@ -74,6 +74,7 @@ public final class YamlReader {
 
   private Object scalar(ScalarNode node, Place place, Attribute at) {
     String text = node.getValue();
+    at.report().count(place, text.length());
     Tag tag = node.getTag();
     if (tag.equals(Tag.STR)) {
       return text;
@@ -139,6 +140,9 @@ public final class YamlReader {
       if (outer == node) {
         throw failed(place.line(), "this holds an alias of itself");
       }
+    }
+    if (open.size() >= YamlParser.DEEPEST) {
+      throw failed(place.line(), YamlParser.TOO_DEEP);
     }
     open.add(node);
   }
