@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -114,7 +115,7 @@ public final class NodeDrivers implements NodeStorage {
         ended = true;
         look();
       }));
-      this.mounts = new VolumeMounts(place, client, files);
+      this.mounts = new VolumeMounts(place, client, files, ConcurrentHashMap.newKeySet());
     }
 
     /** Asks what the driver can do, until it answers. */
@@ -139,6 +140,9 @@ public final class NodeDrivers implements NodeStorage {
     private void answered(DriverAbilities answer) {
       if (ended || failures > 0 || !abilities.equals(Optional.of(answer))) {
         log.info("storage driver {} is ready", place.name());
+        if (abilities.isPresent()) {
+          mounts.confirmed().clear();
+        }
         abilities = Optional.of(answer);
         tellChange();
       }

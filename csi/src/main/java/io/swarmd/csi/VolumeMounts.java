@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
@@ -24,8 +25,9 @@ import java.util.regex.Pattern;
  * that tasks use. All tasks of the node share that folder.
  *
  * @param files runs work on files, which may block
+ * @param confirmed the ids of the volumes that the driver has mounted since it last started; thread-safe
  */
-record VolumeMounts(DriverPlace place, Driver driver, Executor files) {
+record VolumeMounts(DriverPlace place, Driver driver, Executor files, Set<String> confirmed) {
 
   private static final Pattern SAFE_ID = Pattern.compile("\\w[\\w.-]*");
 
@@ -52,7 +54,17 @@ record VolumeMounts(DriverPlace place, Driver driver, Executor files) {
 
   CompletableFuture<Path> mount(VolumeAssignment volume, Map<String, String> secrets) {
     return CompletableFuture.supplyAsync(() -> MountTable.isMounted(target(volume).node()), files).thenCompose(mounted ->
-        mounted ? CompletableFuture.completedFuture(target(volume).node()) : mountAnew(volume, secrets));
+        mounted ? confirm(volume, secrets) : mountAnew(volume, secrets));
+  }
+
+  /**
+   * A mount by FUSE dies with its driver, and stays listed. Drivers repair it when they are asked again. If that fails, the
+   * mount may still be good.
+   */
+  private CompletableFuture<Path> confirm(VolumeAssignment volume, Map<String, String> secrets) {
+    Path target = target(volume).node();
+    return confirmed.contains(volume.getId()) ? CompletableFuture.completedFuture(target)
+        : mountAnew(volume, secrets).exceptionallyAsync(_ -> usable(volume), files);
   }
 
   private CompletableFuture<Path> mountAnew(VolumeAssignment volume, Map<String, String> secrets) {
@@ -60,7 +72,10 @@ record VolumeMounts(DriverPlace place, Driver driver, Executor files) {
       makeFolder(place.published().node());
       return node.stages() ? stage(volume, secrets).thenApply(staged -> staging(volume).driver().toString())
           : CompletableFuture.completedFuture("");
-    }, files).thenCompose(staged -> publish(volume, staged, secrets)).thenApplyAsync(published -> usable(volume), files);
+    }, files).thenCompose(staged -> publish(volume, staged, secrets)).thenApplyAsync(published -> {
+      confirmed.add(volume.getId());
+      return usable(volume);
+    }, files);
   }
 
   private static void makeFolder(Path folder) {
@@ -72,7 +87,10 @@ record VolumeMounts(DriverPlace place, Driver driver, Executor files) {
   }
 
   private CompletableFuture<?> stage(VolumeAssignment volume, Map<String, String> secrets) {
-    makeFolder(staging(volume).node());
+    // A dead mount cannot even be looked at.
+    if (!MountTable.isMounted(staging(volume).node())) {
+      makeFolder(staging(volume).node());
+    }
     return driver.call(NodeGrpc.getNodeStageVolumeMethod(), NodeStageVolumeRequest.newBuilder()
         .setVolumeId(volume.getVolumeId()).putAllPublishContext(volume.getPublishContextMap())
         .setStagingTargetPath(staging(volume).driver().toString())
@@ -101,6 +119,7 @@ record VolumeMounts(DriverPlace place, Driver driver, Executor files) {
   }
 
   CompletableFuture<Void> unmount(VolumeAssignment volume) {
+    confirmed.remove(volume.getId());
     return onNode().thenCompose(node -> driver.call(NodeGrpc.getNodeUnpublishVolumeMethod(),
         NodeUnpublishVolumeRequest.newBuilder().setVolumeId(volume.getVolumeId())
             .setTargetPath(target(volume).driver().toString()).build())

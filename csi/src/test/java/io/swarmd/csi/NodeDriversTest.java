@@ -237,4 +237,22 @@ class NodeDriversTest {
       }
     }
   }
+
+  @Test
+  @Needs(Tools.ROOT)
+  void aDriverThatWasStartedAgainIsAskedToRepairItsMounts() throws IOException {
+    try (FolderDriver first = start(FolderDriver.Settings.of("n1"))) {
+      awaitDriver();
+      makeVolume();
+      Path mounted = drivers.mount(DATA, Map.of()).join();
+
+      first.kill();
+      try (FolderDriver second = start(FolderDriver.Settings.of("n1"))) {
+        await().untilAsserted(() -> {
+          assertThat(drivers.mount(DATA, Map.of()).join()).isEqualTo(mounted);
+          assertThat(nodeCalls()).filteredOn("NodePublishVolume"::equals).hasSizeGreaterThan(1);
+        });
+      }
+    }
+  }
 }

@@ -35,15 +35,13 @@ final class ControllerNodes {
     List<Topology> places = volume.getVolumeInfo().getAccessibleTopologyCount() > 0
         ? volume.getVolumeInfo().getAccessibleTopologyList()
         : volume.getSpec().getAccessibilityRequirements().getRequisiteList();
-    List<Node> nodes = ready(volume.getSpec().getDriver().getName(), view).stream()
-        .sorted(Comparator.comparing((Node node) -> !step.node().equals(Optional.of(node.getId())))
-            .thenComparing(node -> !isIn(places, node, volume))).toList();
+    List<Node> all = view.all(Table.NODE).stream().filter(node -> has(node, volume.getSpec().getDriver().getName())).toList();
+    // Any other node would say that a volume it does not have is deleted. So those in the place count, even while they are down.
+    List<Node> inPlace = all.stream().filter(node -> isIn(places, node, volume)).toList();
+    List<Node> nodes = (inPlace.isEmpty() ? all : inPlace).stream()
+        .filter(node -> node.getStatus().getState() == NodeStatus.State.READY)
+        .sorted(Comparator.comparing((Node node) -> !step.node().equals(Optional.of(node.getId())))).toList();
     return nodes.isEmpty() ? Optional.empty() : Optional.of(nodes.get(failures % nodes.size()).getId());
-  }
-
-  private static List<Node> ready(String driver, StoreView view) {
-    return view.all(Table.NODE).stream()
-        .filter(node -> node.getStatus().getState() == NodeStatus.State.READY && has(node, driver)).toList();
   }
 
   private static boolean isIn(List<Topology> places, Node node, Volume volume) {

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.swarmd.api.Secret;
+import io.swarmd.api.Topology;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeInfo;
 import io.swarmd.api.VolumePublishStatus;
@@ -24,8 +25,10 @@ import io.swarmd.model.volume.VolumeStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
@@ -55,7 +58,7 @@ record StepCall(DriverCall call, Function<DriverAnswer, StepResult> result) {
     String id = volume.getVolumeInfo().getVolumeId();
     return switch (step) {
       case VolumeStep.Create create -> call(volume, ControllerGrpc.getCreateVolumeMethod(), creation(spec, secrets),
-          answer -> new StepResult.Created(info(answer.getVolume())));
+          answer -> new StepResult.Created(info(answer.getVolume(), spec)));
       case VolumeStep.Attach(String nodeId) -> call(volume, ControllerGrpc.getControllerPublishVolumeMethod(),
           ControllerPublishVolumeRequest.newBuilder().setVolumeId(id).setNodeId(nodeName(nodeId, volume))
               .setVolumeCapability(VolumeTerms.capability(spec.getAccessMode())).putAllSecrets(secrets)
@@ -107,12 +110,25 @@ record StepCall(DriverCall call, Function<DriverAnswer, StepResult> result) {
     return request.build();
   }
 
-  private static VolumeInfo info(io.swarmd.api.csi.Volume made) {
+  private static VolumeInfo info(io.swarmd.api.csi.Volume made, VolumeSpec spec) {
     if (made.getVolumeId().isEmpty()) {
       throw Status.INTERNAL.withDescription("the driver made a volume without an id").asRuntimeException();
     }
+    List<Topology> required = spec.getAccessibilityRequirements().getRequisiteList();
+    List<Topology> places = made.getAccessibleTopologyList().stream().map(VolumeTerms::fromDriver).toList();
+    if (!required.isEmpty() && !places.isEmpty()
+        && places.stream().noneMatch(place -> required.stream().anyMatch(wanted -> overlap(place, wanted)))) {
+      throw Status.FAILED_PRECONDITION.withDescription("the driver made the volume " + made.getVolumeId() + " in "
+          + new TreeMap<>(places.getFirst().getSegmentsMap()) + ", outside the required topology: delete it there")
+          .asRuntimeException();
+    }
     return VolumeInfo.newBuilder().setVolumeId(made.getVolumeId()).setCapacityBytes(made.getCapacityBytes())
-        .putAllVolumeContext(made.getVolumeContextMap())
-        .addAllAccessibleTopology(made.getAccessibleTopologyList().stream().map(VolumeTerms::fromDriver).toList()).build();
+        .putAllVolumeContext(made.getVolumeContextMap()).addAllAccessibleTopology(places).build();
+  }
+
+  /** Whether no segment has different values. */
+  private static boolean overlap(Topology one, Topology other) {
+    return one.getSegmentsMap().entrySet().stream()
+        .allMatch(segment -> other.getSegmentsOrDefault(segment.getKey(), segment.getValue()).equals(segment.getValue()));
   }
 }

@@ -13,6 +13,7 @@ import io.swarmd.api.Secret;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
+import io.swarmd.api.Topology;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeAccessMode;
 import io.swarmd.api.VolumeAttachment;
@@ -25,7 +26,9 @@ import io.swarmd.store.Table;
 import io.swarmd.store.fixture.LoopOnState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -386,5 +389,21 @@ class VolumeLoopTest {
     cluster.put(Table.TASK, task("t", "n2", "data", TaskState.ASSIGNED));
     cluster.put(Table.VOLUME, made("data", on("n2", State.PENDING_PUBLISH))).settle();
     assertThat(drivers.nodes).endsWith("n2");
+  }
+
+  @Test
+  void onlyANodeInTheVolumesPlaceDeletesIt() {
+    Topology place = Topology.newBuilder().putSegments("node", "n2").build();
+    Node.Builder home = cluster.get(Table.NODE, "n2").toBuilder();
+    home.getDescriptionBuilder().getCsiInfoBuilder(0).setAccessibleTopology(place);
+    Volume volume = volume("data", "d", made -> made.getVolumeInfoBuilder().setVolumeId("id").addAccessibleTopology(place));
+    cluster.put(Table.NODE, home.build());
+    assertThat(IntStream.range(0, 3).mapToObj(failures -> ControllerNodes.of(new VolumeStep.Delete(), volume, failures,
+        cluster.state()))).containsOnly(Optional.of("n2"));
+
+    Node.Builder down = cluster.get(Table.NODE, "n2").toBuilder();
+    down.getStatusBuilder().setState(NodeStatus.State.DOWN);
+    cluster.put(Table.NODE, down.build());
+    assertThat(ControllerNodes.of(new VolumeStep.Delete(), volume, 0, cluster.state())).isEmpty();
   }
 }
