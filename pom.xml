@@ -68,6 +68,7 @@
     <protoc-gen-grpc.version>1.83.0</protoc-gen-grpc.version>
     <ratis.version>3.3.0</ratis.version>
     <bouncycastle.version>1.86</bouncycastle.version>
+    <nimbus.version>10.10</nimbus.version>
     <conscrypt.version>2.9.0</conscrypt.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <picocli.version>4.7.7</picocli.version>
@@ -79,6 +80,8 @@
     <jmh.version>1.37</jmh.version>
     <slf4j.version>2.0.17</slf4j.version>
     <logback.version>1.5.20</logback.version>
+    <commons-compress.version>1.28.0</commons-compress.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <jetty.version>12.1.15</jetty.version>
     <jackson.version>2.20.1</jackson.version>
     <prometheus.version>1.8.0</prometheus.version>
@@ -217,6 +220,11 @@
         <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.conscrypt</groupId>
         <artifactId>conscrypt-openjdk-uber</artifactId>
         <version>${conscrypt.version}</version>
@@ -285,6 +293,21 @@
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-databind</artifactId>
         <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>${commons-compress.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.code-intelligence</groupId>
+        <artifactId>jazzer</artifactId>
+        <version>${jazzer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.jetty</groupId>
+        <artifactId>jetty-http</artifactId>
+        <version>${jetty.version}</version>
       </dependency>
       <dependency>
         <groupId>org.eclipse.jetty</groupId>

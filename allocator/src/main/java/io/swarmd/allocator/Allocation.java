@@ -22,6 +22,7 @@ import io.swarmd.model.address.Subnet;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.control.ObjectFailures;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -103,6 +104,7 @@ final class Allocation {
 
   void observe(Task task) {
     Subject subject = new Subject(Kind.TASK, task.getId());
+    book.addTask(task.getId(), task.getServiceId());
     release(subject, StoredClaims.of(task));
     use.put(task).forEach(this::reconsiderNode);
     if (TaskStates.observed(task) == TaskState.NEW_VALUE) {
@@ -140,7 +142,10 @@ final class Allocation {
     switch (subject.kind()) {
       case NETWORK -> forgetNetwork(subject.id());
       case SERVICE -> forgetService(subject.id());
-      default -> use.remove(subject.id()).forEach(this::reconsiderNode);
+      default -> {
+        book.removeTask(subject.id());
+        use.remove(subject.id()).forEach(this::reconsiderNode);
+      }
     }
   }
 
@@ -172,6 +177,11 @@ final class Allocation {
     return quarantine.next();
   }
 
+  /** Decides again what waits for its team's share. */
+  void policyChanged() {
+    reconsiderAll(AddressShares.POLICY);
+  }
+
   /** Decides the object again and keeps what was allocated for it. */
   void retry(Subject subject) {
     reconsider(subject);
@@ -196,7 +206,7 @@ final class Allocation {
    *
    * @param busy selects objects with a pending proposal. They are skipped and observed again when it ends.
    */
-  List<Change> decide(StoreView view, Instant now, Predicate<Subject> busy) {
+  List<Change> decide(StoreView view, Instant now, Predicate<Subject> busy, ObjectFailures failures) {
     List<Change> changes = new ArrayList<>();
     for (Kind kind : Kind.values()) {
       if (toDecide.get(kind).isEmpty()) {
@@ -204,7 +214,7 @@ final class Allocation {
       }
       Collection<String> stirred = toDecide.put(kind, new LinkedHashSet<>());
       stirred.stream().map(id -> new Subject(kind, id)).filter(busy.negate())
-          .forEach(subject -> decisions.of(subject, view, now).ifPresent(changes::add));
+          .forEach(subject -> failures.attempt(subject, now, () -> decisions.of(subject, view, now).ifPresent(changes::add)));
     }
     return changes;
   }

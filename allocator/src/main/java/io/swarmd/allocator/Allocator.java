@@ -18,6 +18,8 @@ import io.swarmd.store.Outcome;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.access.Teams;
+import io.swarmd.store.control.ObjectFailures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -40,6 +42,8 @@ public final class Allocator implements ControlLoop {
 
   private final AllocatorSettings settings;
   private final InFlight inFlight = new InFlight();
+  /** For decisions only. To skip what an object already has could hand out an address twice. */
+  private final ObjectFailures failures = new ObjectFailures();
   private Allocation allocation;
 
   public Allocator() {
@@ -58,7 +62,7 @@ public final class Allocator implements ControlLoop {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.CLUSTER, Table.NETWORK, Table.NODE, Table.SERVICE, Table.TASK);
+    return Interest.in(Table.CLUSTER, Table.NETWORK, Table.NODE, Table.SERVICE, Table.TASK, Table.RESOURCE);
   }
 
   @Override
@@ -120,7 +124,15 @@ public final class Allocator implements ControlLoop {
     return change instanceof Change.Created<?> && change.object() instanceof Cluster;
   }
 
+  @Override
+  public boolean isWokenBy(Change<?> change, StoreView after) {
+    return change.table() != Table.RESOURCE || Teams.changesPolicy(change);
+  }
+
   private void apply(Change<?> change, Instant now) {
+    if (Teams.changesPolicy(change)) {
+      allocation.policyChanged();
+    }
     subject(change.object()).filter(subject -> !inFlight.contains(subject)).ifPresent(subject -> {
       if (change instanceof Change.Deleted<?>) {
         allocation.forget(subject, now);
@@ -186,7 +198,7 @@ public final class Allocator implements ControlLoop {
   }
 
   private List<Unit> decide(StoreView view, Instant now) {
-    return allocation.decide(view, now, inFlight::contains).stream().map(this::propose).toList();
+    return allocation.decide(view, now, inFlight::contains, failures).stream().map(this::propose).toList();
   }
 
   private Unit propose(Allocation.Change change) {

@@ -36,6 +36,7 @@ final class Decisions {
   private final Set<String> settledServices;
   private final Consumer<String> reconsiderAll;
   private final TaskDecision tasks;
+  private final AddressShares shares;
 
   /**
    * @param settledServices ids of the services that have all resources; updated here and also read elsewhere
@@ -49,6 +50,7 @@ final class Decisions {
     this.use = use;
     this.settledServices = settledServices;
     this.reconsiderAll = stirAll;
+    this.shares = new AddressShares(book);
     this.tasks = new TaskDecision(book, networks, waiting, settledServices);
   }
 
@@ -57,7 +59,7 @@ final class Decisions {
     return switch (subject.kind()) {
       case NETWORK -> view.get(Table.NETWORK, id).flatMap(network ->
           decideNetwork(subject, NetworkRule.withEncryption(network, () -> hasEngines(view))));
-      case SERVICE -> view.get(Table.SERVICE, id).flatMap(service -> decideService(subject, service));
+      case SERVICE -> view.get(Table.SERVICE, id).flatMap(service -> decideService(subject, service, view));
       case TASK -> view.get(Table.TASK, id).flatMap(task -> decideTask(subject, task, view, now));
       case NODE -> view.get(Table.NODE, id).flatMap(node ->
           apply(subject, NodeRule.decide(node, use.on(id), book, networks.ingress(), now)));
@@ -85,8 +87,9 @@ final class Decisions {
     };
   }
 
-  private Optional<Change> decideService(Subject subject, Service service) {
-    Verdict<Service> verdict = ServiceRule.decide(service, book, networks.ingress());
+  private Optional<Change> decideService(Subject subject, Service service, StoreView view) {
+    Verdict<Service> verdict =
+        shares.limit(subject, service.getId(), view, () -> ServiceRule.decide(service, book, networks.ingress()));
     if (verdict instanceof Verdict.Settled) {
       settledServices.add(service.getId());
     }
@@ -98,7 +101,7 @@ final class Decisions {
   }
 
   private Optional<Change> decideTask(Subject subject, Task task, StoreView view, Instant now) {
-    Verdict<Task> verdict = tasks.of(task, view, now);
+    Verdict<Task> verdict = shares.limit(subject, task.getServiceId(), view, () -> tasks.of(task, view, now));
     Optional<Change> change = apply(subject, verdict);
     String why = verdict instanceof Verdict.Waits<Task> waits ? tasks.reason(waits) : task.getStatus().getErr();
     if (change.isPresent() || why.isEmpty() || why.equals(task.getStatus().getErr())) {

@@ -14,11 +14,15 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.model.access.Policy;
 import io.swarmd.store.Outcome;
 import io.swarmd.store.Table;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -156,5 +160,22 @@ class TaskAllocationTest extends AllocatorFixture {
     cluster.settle().pass(Duration.ofSeconds(1)).settle();
     assertThat(stateOf(lucky)).isEqualTo(TaskState.PENDING);
     assertThat(stateOf(unlucky)).isEqualTo(TaskState.NEW);
+  }
+
+  @Test
+  void oneTeamLeavesAddressesOfIngressToTheOthers() {
+    AccessPolicy.Builder policy = AccessPolicy.newBuilder();
+    Stream.of("shop", "pay").forEach(name -> policy.addTeamsBuilder().setName(name).addStacks(name));
+    cluster.put(Table.EXTENSION, Policy.EXTENSION).put(Table.RESOURCE, new Policy(policy.build()).toResource(Optional.empty()));
+    cluster.put(Table.NETWORK, ingress()).put(Table.SERVICE, service("shop_many", vip(port(8011, 80)))).settle();
+    cluster.put(Table.TASK, IntStream.range(0, 300).mapToObj(i -> task("t" + i, "shop_many")).toArray(Task[]::new)).settle();
+    cluster.put(Table.SERVICE, service("pay_api", vip(port(8100, 80)))).put(Table.TASK, task("api", "pay_api")).settle();
+
+    assertThat(stateOf("api")).isEqualTo(TaskState.PENDING);
+    assertThat(cluster.state().all(Table.TASK)).filteredOn(task -> task.getStatus().getState() == TaskState.NEW).hasSize(132)
+        .allMatch(task -> task.getStatus().getErr().equals("team shop has its share of the addresses in network ingress"));
+
+    cluster.delete(Table.RESOURCE, Policy.ID).settle();
+    assertThat(cluster.state().all(Table.TASK)).filteredOn(task -> task.getStatus().getState() == TaskState.NEW).hasSize(50);
   }
 }

@@ -10,9 +10,12 @@ import io.swarmd.api.Annotations;
 import io.swarmd.api.Cluster;
 import io.swarmd.api.ConfigSpec;
 import io.swarmd.api.CreateConfigRequest;
+import io.swarmd.api.CreateNetworkRequest;
 import io.swarmd.api.CreateSecretRequest;
 import io.swarmd.api.EncryptionKey;
 import io.swarmd.api.GetServiceRequest;
+import io.swarmd.api.IPAMConfig;
+import io.swarmd.api.IPAMOptions;
 import io.swarmd.api.ListClustersRequest;
 import io.swarmd.api.ListConfigsRequest;
 import io.swarmd.api.ListNetworksRequest;
@@ -24,6 +27,7 @@ import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.LogSelector;
 import io.swarmd.api.LogsGrpc;
 import io.swarmd.api.Mount;
+import io.swarmd.api.NetworkSpec;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.NodeRole;
@@ -77,7 +81,9 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -518,5 +524,31 @@ class TeamCallsTest {
     control.call(stub -> AccessGrpc.newFutureStub(control.channel).applyPolicy(
         ApplyPolicyRequest.newBuilder().setPolicy(policy.addAdmins("erin")).build()));
     assertThat(services("erin")).hasSize(2);
+  }
+
+  @Test
+  void aStoredLoginDoesNotFollowTheImageToAnotherRegistry() {
+    assertThat(update("alice", change(shop, image("shop/app:2"))).getSpec().toString()).contains("registry_auth");
+    assertThat(update("alice", change(shop, image("registry.example/app:1"))).getSpec().toString())
+        .doesNotContain("registry_auth");
+  }
+
+  @Test
+  void aTeamHasALimitOfBytesAndOfAddresses() {
+    policy.getTeamsBuilder(0).getQuotaBuilder().setStoreBytes(1 << 20);
+    apply();
+    Function<String, CreateConfigRequest> config = name -> CreateConfigRequest.newBuilder().setSpec(ConfigSpec.newBuilder()
+        .setAnnotations(Annotations.newBuilder().setName(name)).setData(ByteString.copyFrom(new byte[400_000]))).build();
+    Stream.of("shop_a", "shop_b").forEach(name -> as("alice").call(stub -> stub.createConfig(config.apply(name))));
+    assertThatThrownBy(() -> as("alice").call(stub -> stub.createConfig(config.apply("shop_c"))))
+        .hasMessageContaining("team shop may not have more than 1").hasMessageContaining("quota.store");
+    as("bob").call(stub -> stub.createConfig(config.apply("pay_a")));
+
+    IntFunction<CreateNetworkRequest> network = number -> CreateNetworkRequest.newBuilder().setSpec(NetworkSpec.newBuilder()
+        .setAnnotations(Annotations.newBuilder().setName("shop_" + number))
+        .setIpam(IPAMOptions.newBuilder().addConfigs(IPAMConfig.newBuilder().setSubnet("10." + number + ".0.0/16")))).build();
+    IntStream.rangeClosed(1, 4).forEach(number -> as("alice").call(stub -> stub.createNetwork(network.apply(number))));
+    assertThatThrownBy(() -> as("alice").call(stub -> stub.createNetwork(network.apply(5))))
+        .hasMessageContaining("team shop may not have more than 262144 addresses");
   }
 }

@@ -1,6 +1,5 @@
 package io.swarmd.images;
 
-import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,18 +17,16 @@ import java.util.regex.Pattern;
 final class RegistryConnection {
 
   private static final int TLS = 0x16;
-  private static final int MAX_LINE_BYTES = 8 << 10;
-  private static final int MAX_HEADERS = 100;
   private static final int BUFFER = 1 << 17;
   private static final Pattern RANGE = Pattern.compile("bytes=(\\d{1,18})-\\d*");
   private static final String BASIC = "basic ";
 
-  private final InputStream input;
+  private final HttpMessages input;
   private final OutputStream output;
   private boolean head;
 
   RegistryConnection(InputStream input, OutputStream output) {
-    this.input = new BufferedInputStream(input);
+    this.input = HttpMessages.requests(input);
     this.output = output;
   }
 
@@ -44,56 +41,24 @@ final class RegistryConnection {
 
   /** Waits for a request; empty when the connection ends. */
   Optional<Request> next() throws IOException {
-    input.mark(1);
-    int first = input.read();
-    if (first < 0) {
-      return Optional.empty();
-    }
-    if (first == TLS) {
+    if (input.peek() == TLS) {
       output.write("HTTP/1.0 400 Bad Request\r\nConnection: close\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
       return Optional.empty();
     }
-    input.reset();
-    String[] words = line().split(" ");
-    if (words.length != 3 || !words[0].equals("GET") && !words[0].equals("HEAD")) {
-      throw new IOException("not a pull: " + words[0]);
+    Optional<HttpMessages.Message> next = input.next();
+    if (next.isEmpty()) {
+      return Optional.empty();
     }
-    head = words[0].equals("HEAD");
-    return Optional.of(headers(words[1].split("\\?", 2)[0]));
-  }
-
-  private Request headers(String path) throws IOException {
-    Optional<String> login = Optional.empty();
-    long offset = 0;
-    for (int lines = 0; lines < MAX_HEADERS; lines++) {
-      String line = line();
-      if (line.isEmpty()) {
-        return new Request(head, path, login, offset);
-      }
-      String[] header = line.split(":", 2);
-      String value = header[header.length - 1].strip();
-      switch (header[0].toLowerCase(Locale.ROOT)) {
-        case "authorization" -> login = value.toLowerCase(Locale.ROOT).startsWith(BASIC)
-            ? Optional.of(value.substring(BASIC.length()).strip()) : Optional.empty();
-        case "range" -> {
-          Matcher range = RANGE.matcher(value);
-          offset = range.matches() ? Long.parseLong(range.group(1)) : 0;
-        }
-        default -> { } // other headers do not matter
-      }
+    HttpMessages.Message request = next.get();
+    head = request.method().equals("HEAD");
+    if (!head && !request.method().equals("GET")) {
+      throw new IOException("not a pull: " + request.method());
     }
-    throw new IOException("more than " + MAX_HEADERS + " headers");
-  }
-
-  private String line() throws IOException {
-    StringBuilder line = new StringBuilder();
-    for (int next = input.read(); next != '\n'; next = input.read()) {
-      if (next < 0 || line.length() >= MAX_LINE_BYTES) {
-        throw new IOException("a line that does not end");
-      }
-      line.append((char) next);
-    }
-    return line.toString().stripTrailing();
+    Optional<String> login = request.header("Authorization").filter(value -> value.toLowerCase(Locale.ROOT).startsWith(BASIC))
+        .map(value -> value.substring(BASIC.length()).strip());
+    long offset = request.header("Range").map(RANGE::matcher).filter(Matcher::matches)
+        .map(range -> Long.parseLong(range.group(1))).orElse(0L);
+    return Optional.of(new Request(head, request.target().split("\\?", 2)[0], login, offset));
   }
 
   private void send(String status, String headers) throws IOException {

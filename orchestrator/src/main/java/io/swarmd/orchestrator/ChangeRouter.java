@@ -18,7 +18,6 @@ import io.swarmd.orchestrator.work.Reason;
 import io.swarmd.orchestrator.work.Worklist;
 import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.Change;
-import io.swarmd.store.ChangeSet;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.access.Teams;
@@ -37,19 +36,17 @@ final class ChangeRouter {
     this.rebalancer = rebalancer;
   }
 
-  void route(ChangeSet committed, Instant now) {
-    for (Change<?> change : committed.changes()) {
-      switch (change.object()) {
-        case Task task -> task(task, change, committed.after(), now);
-        case Service service -> service(service, change, committed.after(), now);
-        case Node node -> node(node, change, committed.after(), now);
-        case Resource policy when Teams.changesPolicy(change) -> {
-          // Teams may have other nodes now.
-          state.globals().forEach(work()::wantService);
-          rebalancer.policyChanged(now);
-        }
-        default -> { }
+  void route(Change<?> change, StoreView after, Instant now) {
+    switch (change.object()) {
+      case Task task -> task(task, change, after, now);
+      case Service service -> service(service, change, after, now);
+      case Node node -> node(node, change, after, now);
+      case Resource policy when Teams.changesPolicy(change) -> {
+        // Teams may have other nodes now.
+        state.globals().forEach(work()::wantService);
+        rebalancer.policyChanged(now);
       }
+      default -> { }
     }
   }
 

@@ -23,6 +23,7 @@ import io.swarmd.store.Outcome;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.control.ObjectFailures;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,7 @@ public final class TaskOrchestrator implements ControlLoop {
   private static final Logger log = LoggerFactory.getLogger(TaskOrchestrator.class);
 
   private final TaskMaker maker;
+  private final ObjectFailures failures = new ObjectFailures();
   private OrchestratorState state;
   private UpdateSupervisor updates;
   private Rebalancer rebalancer;
@@ -77,14 +79,15 @@ public final class TaskOrchestrator implements ControlLoop {
   @Override
   public List<Unit> start(StoreView snapshot, Instant now) {
     forget();
-    new TaskInit(state, rebalancer).takeUp(snapshot, now);
-    snapshot.all(Table.SERVICE).forEach(updates::takeUp);
+    new TaskInit(state, rebalancer).takeUp(snapshot, now, failures);
+    snapshot.all(Table.SERVICE).forEach(service -> failures.attempt(service.getId(), now, () -> updates.takeUp(service)));
     return work(snapshot, now);
   }
 
   @Override
   public List<Unit> onCommit(ChangeSet committed, Instant now) {
-    router.route(committed, now);
+    committed.changes().forEach(change ->
+        failures.attempt(change.id(), now, () -> router.route(change, committed.after(), now)));
     return work(committed.after(), now);
   }
 
@@ -131,12 +134,12 @@ public final class TaskOrchestrator implements ControlLoop {
   private boolean reconcileNext(Worklist work, StoreView view, Instant now) {
     Optional<Slot> slot = work.nextSlot();
     if (slot.isPresent()) {
-      slots.reconcile(slot.get(), view, now);
+      failures.attempt(slot.get(), now, () -> slots.reconcile(slot.get(), view, now));
       return true;
     }
     Optional<String> service = work.nextService();
     service.ifPresent(id -> {
-      services.reconcile(id, view, now);
+      failures.attempt(id, now, () -> services.reconcile(id, view, now));
       work.goOn(view, now);
       work.release(id);
     });
@@ -161,14 +164,15 @@ public final class TaskOrchestrator implements ControlLoop {
       this.rebalancer = rebalancer;
     }
 
-    void takeUp(StoreView view, Instant now) {
+    void takeUp(StoreView view, Instant now, ObjectFailures failures) {
       for (Task task : view.all(Table.TASK)) {
         if (!task.getServiceId().isEmpty()) {
-          takeUp(task, view.get(Table.SERVICE, task.getServiceId()).map(PresentService::of), now);
+          failures.attempt(task.getServiceId(), now,
+              () -> takeUp(task, view.get(Table.SERVICE, task.getServiceId()).map(PresentService::of), now));
         }
       }
       for (Service service : view.all(Table.SERVICE)) {
-        takeUp(PresentService.of(service), view, now);
+        failures.attempt(service.getId(), now, () -> takeUp(PresentService.of(service), view, now));
       }
     }
 

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Updates of a global service whose tasks some nodes refuse, for example because they do not support its networks. */
 class UpdateWithRefusingNodesTest {
@@ -83,5 +84,32 @@ class UpdateWithRefusingNodesTest {
     assertThat(updated()).isEqualTo(1);
     assertThat(rig.task("t2").getDesiredState()).isEqualTo(TaskState.RUNNING);
     assertThat(rig.service("s").getUpdateStatus().getState()).isEqualTo(UpdateState.UPDATING);
+  }
+
+  @ParameterizedTest
+  @EnumSource(value = UpdateOrder.class, names = {"STOP_FIRST", "START_FIRST"})
+  void anUpdateWhoseTaskIsNeverPlacedFails(UpdateOrder order) {
+    given(order, UnaryOperator.identity());
+    rig.pass(Duration.ofMinutes(9));
+    assertThat(rig.service("s").getUpdateStatus().getState()).isEqualTo(UpdateState.UPDATING);
+
+    rig.pass(Duration.ofMinutes(1));
+
+    assertThat(rig.service("s").getUpdateStatus().getState()).isEqualTo(UpdateState.PAUSED);
+    assertThat(rig.service("s").getUpdateStatus().getMessage()).endsWith("not started for 10 minutes: no networks");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "waiting for volume data: no driver"})
+  void aTaskThatIsPreparedForLongFailsTheUpdateOnlyIfItReportsAnObstacle(String obstacle) {
+    given(UpdateOrder.STOP_FIRST, UnaryOperator.identity());
+    Task waiting = rig.wanted("s").stream().filter(task -> !task.getStatus().getErr().isEmpty()).findFirst().orElseThrow();
+    rig.update(Table.TASK, waiting.getId(), task -> task.toBuilder()
+        .setStatus(task.getStatus().toBuilder().setState(TaskState.PREPARING).setErr(obstacle)).build()).settle();
+
+    rig.pass(Duration.ofMinutes(10));
+
+    assertThat(rig.service("s").getUpdateStatus().getState())
+        .isEqualTo(obstacle.isEmpty() ? UpdateState.UPDATING : UpdateState.PAUSED);
   }
 }

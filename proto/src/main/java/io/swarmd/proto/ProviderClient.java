@@ -1,6 +1,6 @@
 package io.swarmd.proto;
 
-import java.io.ByteArrayInputStream;
+import io.swarmd.api.v1.LoginProvider;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -16,25 +16,26 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * The HTTP of a login, for managers, the live page and {@code swarmctl}: by https only, without redirects, and with limits on
  * time and size (teams sheet, 5.1). Its exceptions have messages for users.
  */
 public final class ProviderClient implements AutoCloseable {
+
+  /** How long the leader may take for a login. It asks the provider up to five times. */
+  public static final Duration LEADER_TIMEOUT = Duration.ofSeconds(55);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int MOST_BYTES = 1024 * 1024;
@@ -43,32 +44,50 @@ public final class ProviderClient implements AutoCloseable {
   public record Answer(int status, String body) {}
 
   private final HttpClient client;
+  private final Optional<HttpsProxy> proxy;
+  private final Duration timeout;
 
-  /** @param authorities PEM of those that signed the server's certificate; empty for those of Java */
+  /**
+   * For a provider, which may lie behind the proxy of {@code HTTPS_PROXY}.
+   *
+   * @param authorities PEM of those that signed the server's certificate; empty for those of the machine
+   */
   public ProviderClient(String authorities) throws IOException {
+    this(authorities, HttpsProxy.of(System::getenv), TIMEOUT);
+  }
+
+  private ProviderClient(String authorities, Optional<HttpsProxy> proxy, Duration timeout) throws IOException {
+    this.proxy = proxy;
+    this.timeout = timeout;
     try {
       SSLContext tls = SSLContext.getInstance("TLS");
       tls.init(null, trusting(authorities), null);
-      client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls).build();
+      HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls);
+      proxy.ifPresent(builder::proxy);
+      client = builder.build();
     } catch (GeneralSecurityException unreadable) {
       throw new IOException("the CA certificates cannot be read: " + unreadable.getMessage(), unreadable);
     }
   }
 
-  /** @param authorities PEM; empty for those of Java */
+  /** For a manager. It is reached directly, as by all other commands, and may itself have to wait for the provider. */
+  public static ProviderClient forManager(String authorities) throws IOException {
+    return new ProviderClient(authorities, Optional.empty(), LEADER_TIMEOUT.plus(TIMEOUT));
+  }
+
+  /** @param authorities PEM; empty for those of the machine */
   public static TrustManager[] trusting(String authorities) throws GeneralSecurityException, IOException {
-    KeyStore trusted = null;
-    if (!authorities.isEmpty()) {
-      trusted = KeyStore.getInstance("PKCS12");
-      trusted.load(null, null);
-      for (Certificate authority : CertificateFactory.getInstance("X.509")
-          .generateCertificates(new ByteArrayInputStream(authorities.getBytes(StandardCharsets.UTF_8)))) {
-        trusted.setCertificateEntry("authority " + trusted.size(), authority);
-      }
+    return TrustedAuthorities.of(authorities);
+  }
+
+  /** The fields of a request to the provider, with those that name the client. */
+  public static Map<String, String> asClient(LoginProvider provider, Map<String, String> fields) {
+    Map<String, String> all = new TreeMap<>(fields);
+    all.put("client_id", provider.getClientId());
+    if (!provider.getClientSecret().isEmpty()) {
+      all.put("client_secret", provider.getClientSecret());
     }
-    TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-    factory.init(trusted);
-    return factory.getTrustManagers();
+    return all;
   }
 
   /** Parses a URL, which must have https unless its host is a loopback address. */
@@ -85,7 +104,7 @@ public final class ProviderClient implements AutoCloseable {
     throw new IOException(shown(url) + " is not an https URL");
   }
 
-  private static boolean isLoopback(String host) {
+  static boolean isLoopback(String host) {
     try {
       return host.equals("localhost") || InetAddress.ofLiteral(host).isLoopbackAddress();
     } catch (IllegalArgumentException name) {
@@ -103,6 +122,14 @@ public final class ProviderClient implements AutoCloseable {
     return send(url, HttpRequest.newBuilder(address(url)));
   }
 
+  /** A request in the name of a user. */
+  public Answer get(String url, String accessToken) throws IOException {
+    if (!accessToken.matches("[!-~]+")) {
+      throw new IOException("the access token is malformed");
+    }
+    return send(url, HttpRequest.newBuilder(address(url)).header("Authorization", "Bearer " + accessToken));
+  }
+
   public Answer post(String url, Map<String, String> form) throws IOException {
     return post(url, "application/x-www-form-urlencoded", form.entrySet().stream()
         .map(field -> field.getKey() + "=" + URLEncoder.encode(field.getValue(), StandardCharsets.UTF_8))
@@ -114,18 +141,22 @@ public final class ProviderClient implements AutoCloseable {
   }
 
   private Answer send(String url, HttpRequest.Builder request) throws IOException {
+    URI target = address(url);
+    Optional<HttpsProxy> used = proxy.filter(given -> given.isFor(target));
+    used.flatMap(HttpsProxy::authorization).ifPresent(login -> request.header("Proxy-Authorization", login));
+    String way = url + used.map(given -> " (through the proxy " + given + ")").orElse("");
     var sent = client.sendAsync(request.header("Accept", "application/json").build(),
         BodyHandlers.limiting(BodyHandlers.ofString(StandardCharsets.UTF_8), MOST_BYTES));
     try {
-      HttpResponse<String> response = sent.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      HttpResponse<String> response = sent.get(timeout.toSeconds(), TimeUnit.SECONDS);
       return new Answer(response.statusCode(), response.body());
     } catch (TimeoutException late) {
-      throw new IOException(url + " does not answer within " + TIMEOUT.toSeconds() + " s", late);
+      throw new IOException(way + " does not answer within " + timeout.toSeconds() + " s", late);
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException(url + ": interrupted");
     } catch (ExecutionException failed) {
-      throw new IOException(url + ": " + reason(failed), failed);
+      throw new IOException(way + ": " + reason(failed), failed);
     } finally {
       sent.cancel(true);
     }

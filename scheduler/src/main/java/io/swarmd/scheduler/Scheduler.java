@@ -41,6 +41,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.control.ObjectFailures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -68,6 +69,7 @@ public final class Scheduler implements ControlLoop {
   /** A write mostly fails because of a newer change, which should have arrived by then. */
   private static final Duration RETRY = Duration.ofMillis(100);
 
+  private final ObjectFailures failures = new ObjectFailures();
   private Hosts hosts;
   private Volumes volumes;
   private WaitingTasks waiting;
@@ -245,6 +247,10 @@ public final class Scheduler implements ControlLoop {
   }
 
   private void observe(Task task, Instant now) {
+    failures.attempt(task.getServiceId(), now, () -> file(task, now));
+  }
+
+  private void file(Task task, Instant now) {
     String id = task.getId();
     switch (Standing.of(task)) {
       case NONE -> {
@@ -352,12 +358,14 @@ public final class Scheduler implements ControlLoop {
 
   private void decideWaiting(StoreView view, Instant now) {
     for (Task task : preassigned.toDecide()) {
-      hosts.find(task.getNodeId()).filter(Host::present).ifPresent(host -> decidePreassigned(task, host, view, now));
+      hosts.find(task.getNodeId()).filter(Host::present)
+          .ifPresent(host -> failures.attempt(task.getServiceId(), now, () -> decidePreassigned(task, host, view, now)));
     }
     sticky.takeChangedServices().forEach(serviceId -> regroup(serviceId, view, now));
-    sticky.decide(view).forEach(decided -> decideSticky(decided, view, now));
+    sticky.decide(view).forEach(decided ->
+        failures.attempt(decided.task().getServiceId(), now, () -> decideSticky(decided, view, now)));
     for (Group group : waiting.toDecide()) {
-      decideGroup(group, view, now);
+      failures.attempt(group.key().serviceId(), now, () -> decideGroup(group, view, now));
     }
   }
 

@@ -103,7 +103,7 @@ class StackImagesTest {
     assertThat(first.getTask().getPlacement().getPlatformsList()).extracting(platform -> platform.getArchitecture())
         .containsExactly("amd64", "");
     assertThat(first.getAnnotations().getLabelsMap()).containsEntry("com.docker.stack.image", "nginx");
-    assertThat(questions).containsExactly("/v1.30/distribution/nginx:latest/json");
+    assertThat(questions).containsExactly("/distribution/nginx:latest/json");
 
     digest = "sha256:2";
     assertThat(deploy(file("image: nginx"), "--resolve-image", "changed")).isEqualTo(first);

@@ -197,11 +197,12 @@ class DockerScheduleTest {
               restart_policy: {condition: none}
         """);
     try (DockerDrivenNode node = new DockerDrivenNode(base, "alpha").createSwarm()) {
-      node.output("service", "create", "-d", "--no-resolve-image", "--name", "helper", "crazymax/swarm-cronjob");
+      node.output("service", "create", "-d", "--no-resolve-image", "--name", "helper", "-e", "TZ=Europe/Paris",
+          "crazymax/swarm-cronjob");
       String[] deploy = {"stack", "deploy", "-d", "--resolve-image", "never", "-c", file.toString(), "s"};
       node.output(deploy);
       assertThat(node.docker(deploy).err()).as("docker shows no warnings of the first deploy")
-          .contains("remove the service swarm-cronjob");
+          .contains("remove the service swarm-cronjob", "First put 'CRON_TZ=Europe/Paris ' in front");
       node.output("service", "rm", "helper");
       await().atMost(PATIENCE).untilAsserted(() -> assertThat(
           node.output("service", "ps", "--format", "{{.CurrentState}}", "s_date")).startsWith("Running"));

@@ -24,6 +24,7 @@ import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
 import io.swarmd.api.v1.UserCA;
 import io.swarmd.dockerapi.login.FakeProvider;
+import io.swarmd.dockerapi.login.FakeProvider.Dialect;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.certificate.CertificateChain;
 import io.swarmd.identity.certificate.CertificateRequest;
@@ -34,9 +35,11 @@ import io.swarmd.proto.ProviderClient;
 import io.swarmd.raftstore.backup.BackupFile;
 import io.swarmd.swarmctl.SwarmctlMain;
 import io.swarmd.swarmctl.command.CommandContext;
+import io.swarmd.swarmctl.connection.ApiEndpoint;
 import io.swarmd.swarmctl.connection.Destination;
 import io.swarmd.swarmd.DockerDrivenNode.CommandResult;
 import io.swarmd.testtools.Ports;
+import io.swarmd.testtools.Waits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -63,6 +66,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Logins at a fake provider with swarmctl, and what docker and swarmctl may do then (teams sheet, section 5). */
 @Timeout(180)
@@ -106,6 +111,7 @@ class LoginTest {
   void begin() throws IOException {
     config = Files.createTempDirectory(base, "docker");
     provider.user(ALICE, "shop-devs");
+    provider.speak(Dialect.STANDARD);
     apply(policy);
     await().ignoreExceptions().until(() -> anonymous("/_ping").status() == 200);
   }
@@ -310,5 +316,48 @@ class LoginTest {
     Files.copy(authority.file("ca.pem"), config.resolve("ca.pem"));
     assertThat(swarmctl("node ls --host tcp://" + address).orFail()).contains("alpha");
     assertThat(swarmctl("node drain alpha --host tcp://" + address).refusal()).contains("vera");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Google, GOOGLE", "Microsoft Entra, ENTRA", "Okta, OKTA", "GitLab, GITLAB", "Authentik, AUTHENTIK",
+      "Keycloak, STANDARD", "Dex, STANDARD"})
+  void theRecipeOfTheManualWorks(String name, Dialect dialect) throws IOException {
+    String section = Files.readString(Path.of("../docs/login.md")).split("### " + name + "\n", 2)[1];
+    String recipe = section.split("```(yaml)?\n", 3)[1].replaceFirst("issuer: .*", "issuer: " + provider.issuer())
+        .replace("https://gitlab.com", provider.issuer()).replaceFirst("client_id: .*", "client_id: " + FakeProvider.CLIENT_ID);
+    String member = dialect == Dialect.GOOGLE ? ALICE : "oidc:shop-devs";
+    Path file = Files.writeString(config.resolve("policy.yml"),
+        recipe + "teams: {shop: {stacks: [shop], members: ['" + member + "']}}\n");
+    provider.speak(dialect);
+    swarmctl("-H unix://" + node.socket() + " access apply " + file).orFail();
+
+    CommandResult login = login();
+
+    assertThat(login.orFail()).contains("Logged in as " + ALICE);
+    assertThat(login.err()).contains("Open " + provider.issuer() + "/activate");
+  }
+
+  @Test
+  void aRegistryLoginNeverGoesInClearToAPortWithTls() throws Exception {
+    login().orFail();
+    String answer = ApiEndpoint.ofDocker("tcp://" + address, environment()).get("/distribution/app:1/json", "", Waits.PATIENCE);
+    assertThat(answer).as("the answer to a member, who is known by TLS only").contains("asks no registry about app:1");
+    assertThat(docker("login -u ci -p hush registry.example").refusal()).doesNotContain("may not call");
+    assertThat(docker("ps").refusal()).contains("'docker service ps' lists tasks");
+    assertThat(swarmctl("--context work cluster join-token worker").refusal()).contains("that is for admins");
+  }
+
+  @Test
+  void aDeployThatIsRefusedChangesNothing() throws Exception {
+    login().orFail();
+    Path stack = Files.writeString(config.resolve("stack.yml"), """
+        services:
+          a: {image: 'a:1', volumes: ['./site:/site'], networks: [own]}
+          b: {image: 'b:1', ports: ['80:80'], networks: [own]}
+        networks: {own: {}}
+        """);
+    assertThat(swarmctl("--context work stack deploy -c " + stack + " shop").refusal())
+        .contains("service shop_a: team shop may not mount", "service shop_b: team shop may not publish").doesNotContain("copy");
+    assertThat(node.output("network", "ls")).doesNotContain("shop_own");
   }
 }

@@ -14,6 +14,7 @@ import io.swarmd.api.csi.CreateVolumeRequest;
 import io.swarmd.api.csi.CreateVolumeResponse;
 import io.swarmd.api.csi.DeleteVolumeRequest;
 import io.swarmd.api.csi.DeleteVolumeResponse;
+import io.swarmd.api.csi.Topology;
 import io.swarmd.api.csi.Volume;
 import io.swarmd.api.v1.DriverAnswer;
 import io.swarmd.api.v1.DriverCall;
@@ -23,6 +24,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Drivers that do what a test says, and note how they are called. */
@@ -34,6 +36,8 @@ final class ScriptedDriver implements DriverControllers {
   final List<Message> requests = new ArrayList<>();
   /** Calls without an answer yet, with the answer they would get. */
   final Deque<Runnable> held = new ArrayDeque<>();
+  /** The topology that new volumes get. */
+  Optional<Map<String, String>> place = Optional.empty();
   private final Map<String, Deque<DriverAnswer>> failures = new HashMap<>();
   private String hanging = "";
   private ControllerGetCapabilitiesResponse abilities = ControllerGetCapabilitiesResponse.newBuilder()
@@ -97,6 +101,7 @@ final class ScriptedDriver implements DriverControllers {
           CreateVolumeRequest request = note(CreateVolumeRequest.parseFrom(call.getRequest()));
           calls.add("create " + request.getName());
           yield CreateVolumeResponse.newBuilder().setVolume(Volume.newBuilder().setVolumeId("storage-of-" + request.getName())
+              .addAllAccessibleTopology(place.stream().map(each -> Topology.newBuilder().putAllSegments(each).build()).toList())
               .setCapacityBytes(request.getCapacityRange().getRequiredBytes())).build();
         }
         case "ControllerPublishVolume" -> {

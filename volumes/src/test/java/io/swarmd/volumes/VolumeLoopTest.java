@@ -26,6 +26,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.fixture.LoopOnState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -405,5 +406,14 @@ class VolumeLoopTest {
     down.getStatusBuilder().setState(NodeStatus.State.DOWN);
     cluster.put(Table.NODE, down.build());
     assertThat(ControllerNodes.of(new VolumeStep.Delete(), volume, 0, cluster.state())).isEmpty();
+  }
+
+  @Test
+  void aVolumeThatIsMadeOutsideItsTopologyIsNotAccepted() {
+    drivers.place = Optional.of(Map.of("node", "n1"));
+    cluster.put(Table.VOLUME, volume("data", "d", volume ->
+        volume.getSpecBuilder().getAccessibilityRequirementsBuilder().addRequisiteBuilder().putSegments("node", "n2"))).settle();
+    assertThat(VolumeStates.isCreated(stored("data"))).isFalse();
+    assertThat(stored("data").getMessage()).contains("in {node=n1}, outside the required topology");
   }
 }

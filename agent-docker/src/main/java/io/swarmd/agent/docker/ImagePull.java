@@ -17,6 +17,7 @@ import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.ImageSource;
 import io.swarmd.api.v1.WaitForImage;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -42,7 +43,7 @@ final class ImagePull {
 
   private final Engine engine;
   private final ImageReference image;
-  private final AuthConfig credentials;
+  private final List<AuthConfig> logins;
   private final String taskId;
   private final Optional<ImageExchange> exchange;
   private volatile Consumer<String> progress = text -> { };
@@ -62,7 +63,7 @@ final class ImagePull {
   ImagePull(TaskContainer wanted, DockerExecutorContext context) {
     this.engine = context.engine();
     this.image = wanted.image();
-    this.credentials = wanted.credentials();
+    this.logins = wanted.logins();
     this.taskId = wanted.task().getId();
     this.exchange = context.images()
         .filter(any -> !"true".equals(wanted.task().getServiceAnnotations().getLabelsMap().get(REGISTRY_ONLY)));
@@ -117,9 +118,11 @@ final class ImagePull {
   }
 
   private LocalImage pull() {
-    Download download = new Download();
-    begin(download::close);
-    download.run(engine, image.repository(), image.version(), RegistryLogins.of(image, credentials));
+    RegistryLogins.tryEach(image, logins, login -> {
+      Download download = new Download();
+      begin(download::close);
+      download.run(engine, image.repository(), image.version(), login);
+    });
     return asNamed();
   }
 

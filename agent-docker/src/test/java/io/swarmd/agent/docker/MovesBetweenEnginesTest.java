@@ -331,4 +331,31 @@ class MovesBetweenEnginesTest implements OtherNodesVolumes {
     }
     assertThat(records("b")).isEmptyDirectory();
   }
+
+  @Test
+  void aclsAttributesAndHolesAreKept() {
+    filled("a");
+    String show = "python3 -c \"import os; print(os.stat('holes').st_blocks, os.stat('shared').st_mode, "
+        + "[(name, os.getxattr('shared', name)) for name in sorted(os.listxattr('shared'))])\"";
+    // The ACL gives user 33 what the owner has, and the group nothing.
+    String before = in("a", """
+        truncate -s 1G holes; touch shared; python3 -c "import os; os.setxattr('shared', 'user.note', b'kept')
+        os.setxattr('shared', 'system.posix_acl_access', bytes.fromhex(
+        '02000000 01000600ffffffff 0200060021000000 04000000ffffffff 10000600ffffffff 20000000ffffffff'))"
+        """ + show);
+
+    completes("b", assign("b", "a"));
+
+    assertThat(in("b", show)).isEqualTo(before).startsWith("0 ").contains("posix_acl_access", "kept");
+  }
+
+  @Test
+  void aFileThatCannotBeCopiedIsNamedAndTheTaskWaits() {
+    filled("a");
+    in("a", "for n in {1..20}; do mkdir $(printf 'f%.0s' {1..240}); cd f*f; done; echo last > lost");
+    Task.Builder task = assign("b", "a");
+    waits("b", task, "not all files can be written: tar: ./ffff");
+    nodes.get("b").shutDown(task);
+    in("a", "rm -r f*f");
+  }
 }

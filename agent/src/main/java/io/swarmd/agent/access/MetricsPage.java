@@ -4,6 +4,7 @@ import io.swarmd.api.v1.CountedRequests;
 import io.swarmd.model.rollout.ErrorCounters;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,10 +16,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpCompliance;
+import org.eclipse.jetty.http.HttpException;
+import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpParser;
+import org.eclipse.jetty.http.HttpVersion;
 
 /**
- * Reads two counters from the Prometheus page of a task (dispatch sheet, 14.3). It asks by HTTP/1.0, so that the answer has no
- * chunks, and keeps one line at a time. No HTTP client takes a socket that was opened in another network namespace.
+ * Reads two counters from the Prometheus page of a task (dispatch sheet, 14.3). It keeps one line at a time. No HTTP
+ * client takes a socket that was opened in another network namespace.
  */
 public final class MetricsPage {
 
@@ -26,8 +32,6 @@ public final class MetricsPage {
   private static final int MAX_MEBIBYTES = 16;
   private static final int MAX_LINE_BYTES = 64 << 10;
   private static final int MAX_PROBLEM = 200;
-  private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] ([0-9]{3})\\b");
-  private static final Pattern LENGTH = Pattern.compile("(?i)content-length: *([0-9]{1,18})");
 
   private MetricsPage() {}
 
@@ -63,7 +67,7 @@ public final class MetricsPage {
     try {
       connection.listen(answer);
     } catch (IOException ended) {
-      if (!answer.isWhole()) {
+      if (!answer.isWhole) {
         throw ended;
       }
     }
@@ -91,17 +95,15 @@ public final class MetricsPage {
     }
   }
 
-  private static final class Answer implements TaskConnection.Listener {
-
-    private enum Part { STATUS, HEADERS, BODY }
+  private static final class Answer implements TaskConnection.Listener, HttpParser.ResponseHandler {
 
     private final ErrorCounters asked;
     private final TaskConnection connection;
+    private final HttpParser parser = new HttpParser(this, MAX_LINE_BYTES, HttpCompliance.RFC2616_LEGACY);
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
-    private Part part = Part.STATUS;
     private long received;
-    private long bodyBytes;
-    private long announcedBytes = -1;
+    private boolean isWhole;
+    private String fault = "";
     private double bad;
     private OptionalDouble all = OptionalDouble.empty();
 
@@ -116,15 +118,14 @@ public final class MetricsPage {
       if (received > MAX_MEBIBYTES << 20) {
         throw new IOException("the page is larger than " + MAX_MEBIBYTES + " MiB");
       }
-      for (int at = 0; at < length && !isWhole(); at++) {
-        bodyBytes += part == Part.BODY ? 1 : 0;
-        if (bytes[at] == '\n') {
-          endLine();
-        } else if (line.size() < MAX_LINE_BYTES) {
-          line.write(bytes[at]);
-        }
+      ByteBuffer arrived = ByteBuffer.wrap(bytes, 0, length);
+      while (arrived.hasRemaining() && !isWhole && fault.isEmpty()) {
+        parser.parseNext(arrived);
       }
-      if (isWhole()) {
+      if (!fault.isEmpty()) {
+        throw new IOException(fault);
+      }
+      if (isWhole) {
         connection.close(); // some servers keep it open
       }
     }
@@ -134,18 +135,63 @@ public final class MetricsPage {
       // A port has none.
     }
 
-    boolean isWhole() {
-      return part == Part.BODY && bodyBytes == announcedBytes;
+    @Override
+    public void startResponse(HttpVersion version, int status, String reason) {
+      fault = status == 200 ? "" : "HTTP status " + status;
     }
 
-    private void endLine() throws IOException {
-      String text = line.toString(StandardCharsets.UTF_8).strip();
-      line.reset();
-      switch (part) {
-        case STATUS -> status(text);
-        case HEADERS -> header(text);
-        case BODY -> count(text);
+    @Override
+    public void parsedHeader(HttpField field) {
+      // The parser knows those that matter.
+    }
+
+    @Override
+    public boolean headerComplete() {
+      return false;
+    }
+
+    @Override
+    public boolean content(ByteBuffer content) {
+      while (content.hasRemaining()) {
+        byte next = content.get();
+        if (next == '\n') {
+          endLine();
+        } else if (line.size() < MAX_LINE_BYTES) {
+          line.write(next);
+        }
       }
+      return false;
+    }
+
+    @Override
+    public boolean contentComplete() {
+      return false;
+    }
+
+    @Override
+    public boolean messageComplete() {
+      isWhole = true;
+      return true;
+    }
+
+    @Override
+    public void earlyEOF() {
+      // The answer is not whole then.
+    }
+
+    @Override
+    public void badMessage(HttpException failure) {
+      fault = "the answer is not HTTP";
+    }
+
+    /** The parser would take an exception for a malformed answer. */
+    private void endLine() {
+      try {
+        count(line.toString(StandardCharsets.UTF_8).strip());
+      } catch (IllegalStateException tooSlow) {
+        fault = tooSlow.getMessage();
+      }
+      line.reset();
     }
 
     private void count(String text) {
@@ -159,31 +205,15 @@ public final class MetricsPage {
       }
     }
 
-    private void status(String text) throws IOException {
-      Matcher status = STATUS.matcher(text);
-      if (!status.lookingAt()) {
-        throw new IOException("the answer is not HTTP");
-      }
-      if (!status.group(1).equals("200")) {
-        throw new IOException("HTTP status " + status.group(1));
-      }
-      part = Part.HEADERS;
-    }
-
-    private void header(String text) {
-      Matcher length = LENGTH.matcher(text);
-      if (length.matches()) {
-        announcedBytes = Long.parseLong(length.group(1));
-      } else if (text.isEmpty()) {
-        part = Part.BODY;
-      }
-    }
-
     /** A counter of errors that is absent is 0: libraries show a series from its first count. */
     CountedRequests counts() throws IOException {
+      if (!isWhole) {
+        parser.atEOF();
+        parser.parseNext(ByteBuffer.allocate(0));
+      }
       endLine();
-      if (part != Part.BODY || bodyBytes < announcedBytes) {
-        throw new IOException("the answer broke off");
+      if (!isWhole || !fault.isEmpty()) {
+        throw new IOException(fault.isEmpty() ? "the answer broke off" : fault);
       }
       return CountedRequests.newBuilder().setBad(bad)
           .setAll(all.orElseThrow(() -> new IOException("the page has no " + asked.all().name()))).build();

@@ -27,8 +27,10 @@ import io.swarmd.api.v1.ToTask;
 import io.swarmd.api.v1.VolumeCall;
 import io.swarmd.csi.ControllerCalls;
 import io.swarmd.csi.NodeStorage;
+import io.swarmd.model.access.Share;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -43,9 +45,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class TaskConnections implements TaskWatcher, AutoCloseable {
 
-  /** Maximum number of open connections; further ones are refused. */
-  static final int MAX_CONNECTIONS = 100;
-
   private static final Logger log = LoggerFactory.getLogger(TaskConnections.class);
 
   private final DispatcherConnections managers;
@@ -55,6 +54,7 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
   private final Map<String, TaskController> tasks = new ConcurrentHashMap<>();
   /** The id of the task behind each open call. */
   private final Map<ManagerCall, String> openCalls = new ConcurrentHashMap<>();
+  private final Shares shares = new Shares();
 
   /**
    * @param storage the drivers whose controllers managers may call
@@ -87,14 +87,17 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
   }
 
   private void carry(ManagerCall call, ConnectionRequest request) throws InterruptedException {
-    Optional<TaskAccess> access = openCalls.size() < MAX_CONNECTIONS
-        ? Optional.ofNullable(tasks.get(request.getTaskId())).flatMap(TaskController::access)
-        : Optional.of(new LimitReached());
+    boolean isTaken = shares.take(request.getShare());
     openCalls.put(call, request.getTaskId());
     try {
+      Optional<TaskAccess> access = isTaken ? Optional.ofNullable(tasks.get(request.getTaskId())).flatMap(TaskController::access)
+          : Optional.of(new LimitReached(request.getShare()));
       new TaskTunnel(call, storage, images, volumes).run(request.getConnectionId(), access);
     } finally {
       openCalls.remove(call);
+      if (isTaken) {
+        shares.giveBack(request.getShare());
+      }
     }
   }
 
@@ -119,12 +122,40 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
     openCalls.keySet().forEach(ManagerCall::cancel);
   }
 
-  /** Refuses connections at the limit. */
-  private record LimitReached() implements TaskAccess {
+  /** Counts the open connections by share; that of admins has no name. Thread-safe. */
+  static final class Shares {
 
-    private static IllegalStateException refusal() {
+    static final int OF_ADMINS = 100;
+    /** One team alone gets as many of these as the admins have. */
+    private static final int OF_TEAMS = 150;
+
+    private final Map<String, Integer> open = new HashMap<>();
+
+    /** Returns false if the share is used up. */
+    synchronized boolean take(String share) {
+      int held = open.getOrDefault(share, 0);
+      int ofTeams = open.values().stream().mapToInt(Integer::intValue).sum() - open.getOrDefault("", 0);
+      boolean fits = share.isEmpty() ? held < OF_ADMINS : Share.allowsMore(held, OF_TEAMS - ofTeams);
+      if (fits) {
+        open.put(share, held + 1);
+      }
+      return fits;
+    }
+
+    synchronized void giveBack(String share) {
+      open.computeIfPresent(share, (_, held) -> held == 1 ? null : held - 1);
+    }
+  }
+
+  /** Refuses connections at the limit. */
+  private record LimitReached(String share) implements TaskAccess {
+
+    private IllegalStateException refusal() {
+      if (!share.isEmpty()) {
+        return new IllegalStateException("the share of " + share + " in this node's connections is used up: close some");
+      }
       return new IllegalStateException(
-          "the node has " + TaskConnections.MAX_CONNECTIONS
+          "the node has " + Shares.OF_ADMINS
               + " connections to its tasks open, the most it takes: try again later");
     }
 

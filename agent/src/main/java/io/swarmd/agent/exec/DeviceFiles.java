@@ -8,6 +8,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Lists the device files of this machine (dispatch sheet, 5.10). */
 public final class DeviceFiles {
@@ -15,6 +17,7 @@ public final class DeviceFiles {
   public static final Path DEV = Path.of("/dev");
   /** Enough for {@code /dev/bus/usb/001/002}. A deeper folder is listed as one file. */
   private static final int DEPTH = 4;
+  private static final Pattern NVIDIA_NUMBER = Pattern.compile("Device Minor:\\s*([0-9]+)");
 
   private DeviceFiles() {}
 
@@ -35,6 +38,33 @@ public final class DeviceFiles {
       if (NodeDevices.isListed(name + "/" + child)) {
         add(new File(file, child), name + "/" + child, depth + 1, found);
       }
+    }
+  }
+
+  /**
+   * The files without the render nodes of other vendors than AMD, such as a processor's graphics.
+   *
+   * @param root of the file system with {@code /sys}
+   */
+  public static List<String> withoutOtherGraphics(List<String> files, Path root) {
+    return files.stream().filter(file -> !file.startsWith("/dev/dri/renderD")
+        || text(root.resolve("sys/class/drm/" + Path.of(file).getFileName() + "/device/vendor")).matches("(0x1002)?\\s*"))
+        .toList();
+  }
+
+  /** The files that NVIDIA's GPUs get when they are first used. After a boot, its driver knows them before that. */
+  public static List<String> ofNvidiaDriver(Path root) {
+    return Stream.ofNullable(root.resolve("proc/driver/nvidia/gpus").toFile().listFiles()).flatMap(Stream::of)
+        .flatMap(gpu -> NVIDIA_NUMBER.matcher(text(gpu.toPath().resolve("information"))).results())
+        .map(number -> "/dev/nvidia" + number.group(1)).sorted().toList();
+  }
+
+  /** Empty if it cannot be read. */
+  private static String text(Path file) {
+    try {
+      return Files.readString(file);
+    } catch (IOException unknown) {
+      return "";
     }
   }
 

@@ -118,7 +118,8 @@ public final class ProcessExecutor implements TaskExecutor {
       NodeDescription.Builder node = MachineDescription.of("process", "process", cpus, ProcessTable.memoryBytes()).toBuilder()
           .setHostname(MachineDescription.hostname());
       List<String> files = DeviceFiles.in(DeviceFiles.DEV);
-      new NodeDevices(Optional.of(files), Optional.empty(), false, NodeDevices.gpusOfDrivers(files)).addTo(node);
+      new NodeDevices(Optional.of(files), Optional.empty(), false,
+          NodeDevices.gpusOfDrivers(DeviceFiles.withoutOtherGraphics(files, Path.of("/")))).addTo(node);
       return node.build();
     } catch (IOException failure) {
       throw new IllegalStateException("this machine cannot be described: " + failure.getMessage(), failure);

@@ -55,6 +55,15 @@ public record AllocatedNetwork(Network network, List<AddressPool> pools, List<In
     pools.forEach(pool -> pool.release(address));
   }
 
+  /** How many addresses of a family can still be chosen. */
+  public long free(AddressFamily family) {
+    return pools.stream().filter(pool -> pool.family() == family).mapToLong(AddressPool::free).sum();
+  }
+
+  public long taken(AddressFamily family) {
+    return pools.stream().filter(pool -> pool.family() == family).mapToLong(AddressPool::taken).sum();
+  }
+
   /** The address in its stored form, with the prefix length of its subnet. */
   public String withPrefix(IpAddress address) {
     Subnet subnet = pools.stream().map(AddressPool::subnet).filter(one -> one.contains(address)).findFirst()

@@ -9,6 +9,7 @@ import io.swarmd.model.address.AddressFamily;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.port.PortNumber;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,6 +30,10 @@ public final class Book {
   private final Ports ports;
   private final Map<String, AllocatedNetwork> networks = new HashMap<>();
   private final Map<Subject, Set<Claim>> held = new HashMap<>();
+  /** The ids of services, by the ids of their tasks. */
+  private final Map<String, String> servicesOfTasks = new HashMap<>();
+  /** By network and service: the IPv4 addresses of the service and its tasks. */
+  private final Map<String, Map<String, Integer>> addresses = new HashMap<>();
 
   public Book(Subnets subnetPools, PortRules portRules) {
     this.subnetPools = subnetPools;
@@ -171,9 +176,38 @@ public final class Book {
 
   private void remember(Subject subject, Claim claim) {
     held.computeIfAbsent(subject, key -> new HashSet<>()).add(claim);
+    count(subject, claim, 1);
+  }
+
+  /** Call this before the task takes anything, so that its addresses count for its service. */
+  public void addTask(String taskId, String serviceId) {
+    servicesOfTasks.putIfAbsent(taskId, serviceId);
+  }
+
+  /** Call this once the task holds nothing. */
+  public void removeTask(String taskId) {
+    servicesOfTasks.remove(taskId);
+  }
+
+  /** How many IPv4 addresses of a network each service has, together with its tasks. */
+  public Map<String, Integer> addressesByService(String networkId) {
+    return Collections.unmodifiableMap(addresses.getOrDefault(networkId, Map.of()));
+  }
+
+  private void count(Subject subject, Claim claim, int more) {
+    if (!(claim instanceof Claim.Address address) || address.address().family() != AddressFamily.IPV4) {
+      return;
+    }
+    String serviceId = subject.kind() == Subject.Kind.SERVICE ? subject.id() : servicesOfTasks.get(subject.id());
+    if (serviceId != null) {
+      addresses.computeIfAbsent(address.networkId(), id -> new HashMap<>())
+          .merge(serviceId, more, (now, by) -> now + by == 0 ? null : now + by);
+      addresses.remove(address.networkId(), Map.of());
+    }
   }
 
   private void release(Subject subject, Claim claim) {
+    count(subject, claim, -1);
     held.computeIfPresent(subject, (key, claims) -> {
       claims.remove(claim);
       return claims.isEmpty() ? null : claims;

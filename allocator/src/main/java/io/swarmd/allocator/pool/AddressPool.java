@@ -75,6 +75,11 @@ public final class AddressPool {
     return chosen.taken() + others.size();
   }
 
+  /** How many addresses can still be chosen. */
+  public int free() {
+    return chosen.free();
+  }
+
   /** The position of an address in the range; empty for other addresses. */
   private OptionalInt number(IpAddress address) {
     long distance = address.low() - range.base().low();

@@ -28,6 +28,7 @@ import io.swarmd.store.StoreException;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredObjects;
+import io.swarmd.store.access.TeamHoldings;
 import io.swarmd.store.access.VisibleObjects;
 import java.util.Collection;
 import java.util.HashSet;
@@ -72,7 +73,7 @@ final class CheckedTransaction implements Transaction {
     if (!isHistory(object) && !object.equals(ServiceHistory.EXTENSION)) {
       Team team = owner("create", table, object);
       checkName(team, table, object);
-      checkFields(team, object);
+      checkFields(team, table.defaultInstance(), object);
     }
     return written(table, head.create(table, object));
   }
@@ -91,7 +92,7 @@ final class CheckedTransaction implements Transaction {
         Team team = visible.teamOf(object).orElseThrow(() ->
             Refusal.denied(user, "move " + table + " " + table.objectName(old) + " out of the stacks of " + teams()));
         if (!isOnlyMarked(old, object)) {
-          checkFields(team, object);
+          checkFields(team, old, object);
         }
       }
     }
@@ -173,9 +174,9 @@ final class CheckedTransaction implements Transaction {
         || object instanceof Config && head.find(Index.FORMER_CONFIG, key).stream().anyMatch(visible::owns);
   }
 
-  private void checkFields(Team team, Message object) {
+  private void checkFields(Team team, Message old, Message object) {
     Message spec = (Message) object.getField(object.getDescriptorForType().findFieldByName("spec"));
-    refusal(team, spec).ifPresent(why -> {
+    refusal(team, spec).or(() -> TeamHoldings.refusal(rights.policy().orElseThrow(), team, old, object, head)).ifPresent(why -> {
       throw Refusal.of(Status.PERMISSION_DENIED, why);
     });
   }

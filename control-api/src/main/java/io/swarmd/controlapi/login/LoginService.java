@@ -78,7 +78,7 @@ public final class LoginService extends LoginGrpc.LoginImplBase {
 
   @Override
   public void checkIdToken(CheckIdTokenRequest request, StreamObserver<CheckIdTokenResponse> observer) {
-    calls.read(observer, () -> view -> provider(view).check(request.getIdToken(), request.getNonce()));
+    calls.read(observer, () -> view -> provider(view).check(request.getIdToken(), request.getNonce(), request.getAccessToken()));
   }
 
   @Override
@@ -87,11 +87,13 @@ public final class LoginService extends LoginGrpc.LoginImplBase {
   }
 
   private Function<Transaction, IssueUserCertificateResponse> issuing(IssueUserCertificateRequest request, StoreView view) {
-    User user = provider(view).check(request.getIdToken(), "").getUser();
+    CheckIdTokenResponse checked = provider(view).check(request.getIdToken(), "", request.getAccessToken());
+    User user = checked.getUser();
     Policy rules = policy.in(view).orElseThrow();
     if (!rules.rightsOf(user).isKnown()) {
       throw Refusal.of(Status.PERMISSION_DENIED, "user " + user.getName() + " has no role in the access policy of this cluster"
-          + " (groups: " + (user.getGroupsCount() == 0 ? "none" : String.join(", ", user.getGroupsList())) + ")");
+          + " (groups: " + (user.getGroupsCount() == 0 ? "none" : String.join(", ", user.getGroupsList())) + ")"
+          + (checked.getMissingGroups().isEmpty() ? "" : ": " + checked.getMissingGroups()));
     }
     CertificateRequest key = parsed(request.getCsr());
     Optional<ByteString> digest = digest(view);
@@ -146,7 +148,8 @@ public final class LoginService extends LoginGrpc.LoginImplBase {
   private Optional<ByteString> digest(StoreView view) {
     return view.get(Table.RESOURCE, Policy.ID).flatMap(stored -> settings(view).map(settings -> UserAuthority.digest(
         stored.getMeta().getCreatedAt().toByteString()
-            .concat(settings.toBuilder().clearScopes().clearCaCertificates().build().toByteString()))));
+            .concat(settings.toBuilder().clearScopes().clearCaCertificates().clearClientSecret()
+                .clearDeviceAuthorizationEndpoint().build().toByteString()))));
   }
 
   /** The users' CA, if it was made for the present provider. */

@@ -10,6 +10,7 @@ import io.swarmd.controlapi.call.ObjectNames;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.network.Ingress;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.scaling.AskedCount;
 import io.swarmd.model.schedule.PresentService;
@@ -52,7 +53,7 @@ public final class ServiceUpdate {
       return tx -> {
         Service stored = Services.find(tx, request.getServiceId());
         boolean back = request.getRollback() == UpdateServiceRequest.Rollback.PREVIOUS && stored.hasPreviousSpec();
-        ServiceSpec asked = back ? SpecChange.back(stored) : spec;
+        ServiceSpec asked = back ? SpecChange.back(stored) : RegistryLogin.withoutForeign(spec, stored);
         AskedCount count = stored.hasScaling() || UpgradeGate.isOpen(tx, Release.THIRD)
             ? AskedCount.of(stored, asked, back ? CountSource.COUNT_BY_HAND : request.getCountSource(), environment.now())
             : AskedCount.unscaled(asked);

@@ -45,7 +45,8 @@ public final class ClusterLogins {
 
   private static Task with(Task task, String login) {
     Task.Builder sent = task.toBuilder();
-    sent.getSpecBuilder().getContainerBuilder().getPullOptionsBuilder().setRegistryAuth(login);
+    sent.getSpecBuilder().getContainerBuilder().getPullOptionsBuilder()
+        .setRegistryAuth(RegistryLogin.withFallback(login, task.getSpec().getContainer().getPullOptions().getRegistryAuth()));
     return sent.build();
   }
 }

@@ -16,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 /** Runs scheduled commands in tasks, each over a connection of its own (orchestration sheet, 21.5). Thread-safe. */
 public final class CommandConnections {
 
+  static final String CALLER = "the schedule";
+
   private static final int KEPT_BYTES = 1024;
 
   private final Channel manager;
@@ -29,7 +31,7 @@ public final class CommandConnections {
   public CompletableFuture<CommandEnd> run(String taskId, String job, TaskCommand command) {
     Ending ending = new Ending();
     TaskConnectionsGrpc.newStub(manager).connect(ending).onNext(ToTask.newBuilder().setOpen(OpenConnection.newBuilder()
-        .setTaskId(taskId).setCaller("the schedule").setPurpose("job " + job).setCommand(command)).build());
+        .setTaskId(taskId).setCaller(CALLER).setPurpose("job " + job).setCommand(command)).build());
     return ending.result;
   }
 

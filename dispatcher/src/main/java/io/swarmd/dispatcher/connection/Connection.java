@@ -17,6 +17,7 @@ final class Connection {
   private static final ToTask END = ToTask.newBuilder().setEnd(true).build();
 
   private final String nodeId;
+  private final String share;
   private final ToTask opening;
   private final ConnectionEnd<FromTask> client;
   private final LongSupplier nanos;
@@ -29,14 +30,20 @@ final class Connection {
    * Creates a connection that waits for its node.
    *
    * @param nodeId the node that must open the other side
+   * @param share whose share it takes; empty for admins and managers
    * @param opening the first message to the node
    */
-  Connection(String nodeId, ToTask opening, ConnectionEnd<FromTask> client, LongSupplier nanos) {
+  Connection(String nodeId, String share, ToTask opening, ConnectionEnd<FromTask> client, LongSupplier nanos) {
     this.nodeId = nodeId;
+    this.share = share;
     this.opening = opening;
     this.client = client;
     this.nanos = nanos;
     this.lastMessageNanos = nanos.getAsLong();
+  }
+
+  String share() {
+    return share;
   }
 
   boolean isOf(String caller) {

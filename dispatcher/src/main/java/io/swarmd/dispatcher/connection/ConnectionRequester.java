@@ -13,13 +13,17 @@ import io.swarmd.api.v1.ConnectionRequestsGrpc;
 import io.swarmd.api.v1.FromTask;
 import io.swarmd.api.v1.OpenConnection;
 import io.swarmd.api.v1.ToTask;
+import io.swarmd.api.v1.User;
 import io.swarmd.identity.Caller;
+import io.swarmd.model.access.Rights;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.text.VisibleText;
+import io.swarmd.proto.CallingUser;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.access.Teams;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.group.ManagerGroup.Member;
 import java.util.Optional;
@@ -68,12 +72,21 @@ final class ConnectionRequester {
       return Optional.empty();
     }
     String nodeId = task.get().getNodeId();
-    Optional<String> id = connections.begin(nodeId, message, client);
+    String share = share(task.get(), wanted, view);
+    Optional<String> id = connections.begin(nodeId, share, message, client);
     id.ifPresent(waiting -> {
       note(task.get(), NodeName.of(view.get(Table.NODE, nodeId), nodeId), wanted, caller);
-      ask(waiting, nodeId, task.get().getId());
+      ask(waiting, nodeId, task.get().getId(), share);
     });
     return id;
+  }
+
+  /** A team's scheduled commands have a share of their own, so that open shells do not keep them from running. */
+  private static String share(Task task, OpenConnection wanted, StoreView view) {
+    Optional<User> user = CallingUser.current();
+    return Teams.of(task, view).map(team -> "team " + team.getName()).map(team -> user.isEmpty()
+        ? (wanted.getCaller().equals(CommandConnections.CALLER) ? "the schedules of " + team : "")
+        : (Rights.of(user, Teams.policy(view)).admin() ? "" : team)).orElse("");
   }
 
   /** Only managers call storage drivers and ask for images and volumes, and only over their own sockets. */
@@ -90,8 +103,8 @@ final class ConnectionRequester {
       client.fail(Status.NOT_FOUND.withDescription("node " + nodeId + " not found"));
       return Optional.empty();
     }
-    Optional<String> id = connections.begin(nodeId, message, client);
-    id.ifPresent(waiting -> ask(waiting, nodeId, ""));
+    Optional<String> id = connections.begin(nodeId, "", message, client);
+    id.ifPresent(waiting -> ask(waiting, nodeId, "", ""));
     return id;
   }
 
@@ -104,8 +117,8 @@ final class ConnectionRequester {
   }
 
   /** @param taskId empty for storage drivers, images and volumes */
-  private void ask(String id, String nodeId, String taskId) {
-    ConnectionRequest.Builder request = ConnectionRequest.newBuilder().setConnectionId(id).setTaskId(taskId);
+  private void ask(String id, String nodeId, String taskId, String share) {
+    ConnectionRequest.Builder request = ConnectionRequest.newBuilder().setConnectionId(id).setTaskId(taskId).setShare(share);
     group.members().stream().filter(member -> member.raftId() == group.ownRaftId()).findFirst()
         .ifPresent((Member own) -> request.setManagerId(own.nodeId()).setManagerAddress(own.address()));
     ConnectionRequestsGrpc.newStub(leader).withDeadlineAfter(limits.opening().toMillis(), TimeUnit.MILLISECONDS)

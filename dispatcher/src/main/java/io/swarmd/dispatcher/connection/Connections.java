@@ -5,6 +5,7 @@ import io.swarmd.api.v1.FromTask;
 import io.swarmd.api.v1.ToTask;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.model.access.Share;
 import io.swarmd.model.id.ObjectId;
 import java.util.Map;
 import java.util.Optional;
@@ -32,13 +33,14 @@ final class Connections {
   }
 
   /** Adds a connection that waits for its node, and returns its id. Refuses it and returns empty if there are too many. */
-  Optional<String> begin(String nodeId, ToTask opening, ConnectionEnd<FromTask> client) {
-    if (open.size() >= limits.open()) {
+  Optional<String> begin(String nodeId, String share, ToTask opening, ConnectionEnd<FromTask> client) {
+    if (open.size() >= limits.open() || !share.isEmpty() && !Share.allowsMore(
+        open.values().stream().filter(other -> other.share().equals(share)).count(), limits.open() - open.size())) {
       client.fail(TOO_MANY);
       return Optional.empty();
     }
     String id = ObjectId.next(environment.random());
-    Connection connection = new Connection(nodeId, opening, client, environment::monotonicNanos);
+    Connection connection = new Connection(nodeId, share, opening, client, environment::monotonicNanos);
     open.put(id, connection);
     loop.schedule(limits.idle(), () -> endIfIdle(id));
     return Optional.of(id);

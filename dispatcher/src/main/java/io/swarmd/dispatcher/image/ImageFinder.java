@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Node;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.AskRegistry;
 import io.swarmd.api.v1.DescribeImageRequest;
 import io.swarmd.api.v1.FindImageRequest;
@@ -77,7 +78,9 @@ public final class ImageFinder implements AutoCloseable {
     }
   }
 
-  private record Asker(String taskId, String nodeId, Set<String> failed, CompletableFuture<FindImageResponse> answer) {}
+  /** @param wasRefused whether it has just asked the registry in vain */
+  private record Asker(
+      String taskId, String nodeId, Set<String> failed, boolean wasRefused, CompletableFuture<FindImageResponse> answer) {}
 
   /** @param secrets makes the permits to read */
   public ImageFinder(Environment environment, long term, Store store, ImageCalls nodes, RandomGenerator secrets) {
@@ -98,7 +101,8 @@ public final class ImageFinder implements AutoCloseable {
       try {
         StoreView view = store.view();
         Task task = OwnTask.require(request.getTaskId(), nodeId, view);
-        begin(task, view, request, new Asker(task.getId(), nodeId, Set.copyOf(request.getFailedNodesList()), answer));
+        begin(task, view, request, new Asker(task.getId(), nodeId, Set.copyOf(request.getFailedNodesList()),
+            !request.getRegistryError().isEmpty(), answer));
       } catch (StatusRuntimeException refused) {
         answer.completeExceptionally(refused);
       }
@@ -151,7 +155,8 @@ public final class ImageFinder implements AutoCloseable {
     long now = environment.monotonicNanos();
     KnownImage usable = SourceRules.withoutCycles(search.known,
         searches.values().stream().flatMap(each -> each.known.transfers().values().stream()), asker.nodeId());
-    switch (SourceRules.next(usable, search.wanted.isPinned(), asker.nodeId(), asker.failed(), now)) {
+    Step usual = SourceRules.next(usable, search.wanted.isPinned(), asker.nodeId(), asker.failed(), now);
+    switch (isInUpdate(asker.taskId(), view) ? SourceRules.inUpdate(usual, asker.wasRefused()) : usual) {
       case Step.Keep keep -> tell(asker, found(source(asker.nodeId(),
           search.known.copies().get(asker.nodeId()).toBuilder().clearManifest().build(), view)));
       case Step.Take take -> offer(search, asker, take.nodeId());
@@ -171,6 +176,13 @@ public final class ImageFinder implements AutoCloseable {
       case Step.Fail fail -> asker.answer()
           .completeExceptionally(Status.NOT_FOUND.withDescription(fail.reason()).asRuntimeException());
     }
+  }
+
+  /** Not in a rollback: nothing comes after that, so its tasks had better wait. */
+  private static boolean isInUpdate(String taskId, StoreView view) {
+    return view.get(Table.TASK, taskId).flatMap(task -> view.get(Table.SERVICE, task.getServiceId()).filter(service ->
+        service.getUpdateStatus().getState() == UpdateStatus.UpdateState.UPDATING
+            && service.getSpecVersion().equals(task.getSpecVersion()))).isPresent();
   }
 
   private static void tell(Asker asker, FindImageResponse response) {

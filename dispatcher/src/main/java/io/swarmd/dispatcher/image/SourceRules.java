@@ -3,12 +3,12 @@ package io.swarmd.dispatcher.image;
 import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.dispatcher.image.KnownImage.RegistryState;
 import io.swarmd.dispatcher.image.KnownImage.Transfer;
+import io.swarmd.model.image.RegistryRefusal;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,9 +25,6 @@ final class SourceRules {
   private static final Duration FIRST_PAUSE_AT_LIMIT = Duration.ofMinutes(1);
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(30);
   private static final int LONGEST_WAIT_SECONDS = 10;
-  private static final List<String> LIMITED = List.of("toomanyrequests", "too many requests", "429");
-  private static final List<String> MISSING = List.of("manifest unknown", "not found", "repository does not exist",
-      "name unknown", "no such image", "access denied", "invalid reference");
 
   private SourceRules() {}
 
@@ -82,6 +79,21 @@ final class SourceRules {
       return new Step.Wait(List.of(pulling.nodeId()), "", 2);
     }
     return image.askedNanos().isEmpty() ? new Step.AskAllNodes() : elsewhere(image, isPinned, nowNanos);
+  }
+
+  /**
+   * The step for a task of an update. Its predecessor may have stopped, so it does not wait for the registry: it fails, and the
+   * update pauses or rolls back. It asks once itself, because its login may be another one, or the cause be gone.
+   *
+   * @param hasAsked whether the registry has just refused this task
+   */
+  static Step inUpdate(Step usual, boolean hasAsked) {
+    String reason = switch (usual) {
+      case Step.Wait wait -> wait.reason();
+      case Step.Fail fail -> fail.reason();
+      default -> "";
+    };
+    return reason.isEmpty() ? usual : hasAsked ? new Step.Fail(reason) : new Step.AskRegistry();
   }
 
   /** No node gives the image. */
@@ -163,11 +175,10 @@ final class SourceRules {
   /** What is known of the registry after it refused. A registry with a limit is left in peace for longer. */
   static RegistryState.Failed failure(RegistryState before, String reason, long nowNanos) {
     int failures = 1 + failures(before);
-    String text = reason.toLowerCase(Locale.ROOT);
-    boolean isLimited = LIMITED.stream().anyMatch(text::contains);
-    Duration first = isLimited ? FIRST_PAUSE_AT_LIMIT : FIRST_PAUSE;
+    RegistryRefusal refusal = RegistryRefusal.of(reason);
+    Duration first = refusal == RegistryRefusal.LIMIT ? FIRST_PAUSE_AT_LIMIT : FIRST_PAUSE;
     Duration pause = first.multipliedBy(1L << Math.min(failures - 1, 10));
-    return new RegistryState.Failed(reason, failures, !isLimited && MISSING.stream().anyMatch(text::contains),
+    return new RegistryState.Failed(reason, failures, refusal == RegistryRefusal.DENIED,
         nowNanos + (pause.compareTo(LONGEST_PAUSE) < 0 ? pause : LONGEST_PAUSE).toNanos());
   }
 

@@ -7,6 +7,7 @@ import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.model.image.ImageName;
 import io.swarmd.model.platform.PlatformMatch;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What a task needs. Tasks with equal ones get the same image.
@@ -48,6 +49,7 @@ record WantedImage(String reference, Optional<Version> version, String architect
   /** Whether the image runs on the node that wants it. One that does not name its architecture runs anywhere. */
   boolean fits(ImageDescription image) {
     return architecture.isEmpty() || image.getArchitecture().isEmpty()
-        || PlatformMatch.normalisedArchitecture(image.getArchitecture()).equals(architecture);
+        || Stream.concat(Stream.of(image.getArchitecture()), image.getArchitecturesList().stream())
+            .map(PlatformMatch::normalisedArchitecture).anyMatch(architecture::equals);
   }
 }

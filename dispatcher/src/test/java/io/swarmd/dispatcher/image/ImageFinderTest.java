@@ -8,6 +8,7 @@ import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.api.v1.FindImageResponse;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leader, a store with ten nodes, and what these say of their images. */
 class ImageFinderTest {
@@ -346,5 +348,38 @@ class ImageFinderTest {
     nodes.away.add("n1");
     store.commit(Samples.node("n1", NodeStatus.State.DOWN));
     assertThat(source("t4")).isEqualTo("n3");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"no basic auth credentials", "manifest unknown", LIMIT, "connection refused"})
+  void inAnUpdateEachTaskAsksOnceAndFails(String error) {
+    task("t1", "n1", PINNED);
+    task("t2", "n2", PINNED);
+    Task first = store.store().view().get(Table.TASK, "t1").orElseThrow();
+    Service.Builder service = Service.newBuilder().setId(first.getServiceId()).setSpecVersion(first.getSpecVersion());
+    service.getSpecBuilder().getAnnotationsBuilder().setName("web");
+    service.getUpdateStatusBuilder().setState(UpdateStatus.UpdateState.UPDATING);
+    store.commit(service.build());
+
+    isToldToAskTheRegistry("t1");
+    assertThat(status(refused("t1", error)).getDescription()).endsWith("the registry answered: " + error);
+    isToldToAskTheRegistry("t2");
+  }
+
+  @Test
+  void aDigestWith429InItIsNoRateLimit() {
+    task("t1", "n1", "app:1");
+    isToldToAskTheRegistry("t1");
+    assertThat(status(refused("t1", "Head v2/app/blobs/sha256:ab429c: no basic auth credentials")).getCode())
+        .isEqualTo(Status.Code.NOT_FOUND);
+  }
+
+  @Test
+  void anImageForSeveralPlatformsIsOfferedToEach() {
+    store.commit(node("arm", "aarch64"));
+    nodes.put("n1", PINNED, ScriptedNodes.image("built", false, 1).toBuilder().setArchitecture("amd64")
+        .addAllArchitectures(List.of("amd64", "arm64")).build());
+    task("t1", "arm", PINNED);
+    assertThat(source("t1")).isEqualTo("n1");
   }
 }

@@ -131,7 +131,8 @@ public final class AccessCheck extends Handler.Abstract {
     Role needed = AllowedCalls.roleFor(method, path);
     if (!needed.isIn(rights)
         && !(caller.user().getWay() == User.Way.VIEWER_LISTENER && AllowedCalls.isForViewerSocket(method, path))) {
-      throw new Failure(403, who + " may not call " + method + " " + path + ": that is for " + needed.people());
+      throw new Failure(403, who + " may not call " + method + " " + path + ": that is for " + needed.people()
+          + AllowedCalls.advice(path));
     }
   }
 

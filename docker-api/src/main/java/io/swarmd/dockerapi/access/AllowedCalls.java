@@ -48,6 +48,7 @@ final class AllowedCalls {
       new Rule(Role.ANY, "GET", "/(containers/ID|images/.+|plugins/.+)/json"),
       new Rule(Role.MEMBER, "GET", "/(services|tasks)/ID/logs"),
       new Rule(Role.MEMBER, "GET", "/distribution" + IMAGE + "/json"),
+      new Rule(Role.MEMBER, "POST", "/auth"),
       new Rule(Role.MEMBER, "POST", "/(services|networks|secrets|configs|volumes)/create"),
       new Rule(Role.MEMBER, "POST", "/(services|secrets|configs)/ID/update"),
       new Rule(Role.MEMBER, "PUT", "/volumes/ID"),
@@ -70,6 +71,12 @@ final class AllowedCalls {
   /** Whether the socket for viewers answers this call beside those of every role. */
   static boolean isForViewerSocket(String method, String path) {
     return method.equals("GET") && OF_VIEWER_SOCKET.matcher(path).matches();
+  }
+
+  /** What a user who is refused a call can do in its place; empty if nothing. */
+  static String advice(String path) {
+    return path.equals("/containers/json") ? "; 'docker service ps' lists tasks, and 'swarmctl task exec' runs a command in one"
+        : "";
   }
 
   /** @param path without the version, and not decoded */

@@ -1,6 +1,6 @@
 package io.swarmd.dockerapi.image;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.StatusRuntimeException;
@@ -13,8 +13,10 @@ import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.dockerapi.local.LocalEngine;
 import io.swarmd.dockerapi.swarm.NodeLife;
+import io.swarmd.model.image.RegistryRefusal;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -54,6 +56,8 @@ public final class ImageDigests {
 
   /** For members of teams: only the registry is asked, and only with the client's own login. */
   public static void ofRegistries(Routes routes, LocalEngine engine) {
+    routes.post("/auth", call -> engine.logIn(call.body())
+        .orElseThrow(() -> new Failure(503, "this manager has no Docker Engine that could ask the registry")));
     routes.get("/distribution/{name*}/json", call ->
         engine.askRegistry(call.target().replaceFirst("\\?.*", ""), call.header("X-Registry-Auth"))
             .orElseThrow(() -> Failure.notFound("this node asks no registry about " + call.variable("name"))));
@@ -68,21 +72,40 @@ public final class ImageDigests {
       return reply(own.get());
     }
     CompletableFuture<Optional<Reply>> registry = CompletableFuture.supplyAsync(
-        () -> engine.askRegistry(call.target(), node.registryLogin(name).or(() -> call.header("X-Registry-Auth"))),
-        Thread::startVirtualThread);
+        () -> askRegistry(call, name), Thread::startVirtualThread);
     Optional<Reply> early = registry.copy().completeOnTimeout(Optional.empty(), silence.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(refused -> Optional.empty()).join();
     if (early.filter(ImageDigests::isFound).isPresent()) {
       return early.get();
     }
-    // Without an Engine here nobody has asked the registry, and what nodes have from there may be outdated.
-    boolean isAsked = early.isPresent() || !registry.isDone() || registry.isCompletedExceptionally();
-    return onNodes(name, "").filter(image -> isAsked || !image.getFromRegistry()).map(this::reply).or(() -> later(registry))
+    // What nodes have from the registry may be outdated. It counts only if the registry does not know the name, or is silent.
+    boolean isGone = early.filter(reply -> status(reply) == 404).isPresent() || !registry.isDone()
+        || registry.isCompletedExceptionally();
+    return onNodes(name, "").filter(image -> isGone || !image.getFromRegistry()).map(this::reply).or(() -> later(registry))
         .orElseThrow(() -> Failure.notFound("this node asks no registry about " + name));
   }
 
+  /** With the swarm's login, which may have expired, and then with the client's. Empty if nobody has asked the registry. */
+  private Optional<Reply> askRegistry(Call call, String name) {
+    Optional<String> ofSwarm = node.registryLogin(name);
+    Optional<String> ofClient = call.header("X-Registry-Auth");
+    Optional<Reply> first = engine.askRegistry(call.target(), ofSwarm.or(() -> ofClient));
+    boolean isDenied = first.filter(reply -> RegistryRefusal.of(message(reply)) == RegistryRefusal.DENIED).isPresent();
+    // Podman has no such call.
+    return (isDenied && ofSwarm.isPresent() && ofClient.isPresent() ? engine.askRegistry(call.target(), ofClient) : first)
+        .filter(reply -> !(status(reply) == 404 && message(reply).matches("Path .* is not supported")));
+  }
+
+  private static int status(Reply reply) {
+    return reply instanceof Reply.Json json ? json.status() : 0;
+  }
+
+  private static String message(Reply reply) {
+    return reply instanceof Reply.Json json ? json.body().path("message").asText() : "";
+  }
+
   private static boolean isFound(Reply reply) {
-    return reply instanceof Reply.Json(int status, JsonNode body) && status == 200;
+    return status(reply) == 200;
   }
 
   /** @throws Failure of the request to the Engine */
@@ -112,10 +135,15 @@ public final class ImageDigests {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.putObject("Descriptor").put("mediaType", image.getMediaType().isEmpty() ? USUAL_TYPE : image.getMediaType())
         .put("digest", image.getDigest()).put("size", image.getManifest().size());
-    ObjectNode platform = json.putArray("Platforms").addObject().put("architecture", image.getArchitecture())
-        .put("os", image.getOs());
-    if (!image.getVariant().isEmpty()) {
-      platform.put("variant", image.getVariant());
+    ArrayNode platforms = json.putArray("Platforms");
+    // The registry may have more platforms than the node that answered.
+    List<String> architectures = image.getFromRegistry() ? List.of()
+        : image.getArchitecturesCount() > 0 ? image.getArchitecturesList() : List.of(image.getArchitecture());
+    for (String architecture : architectures) {
+      ObjectNode platform = platforms.addObject().put("architecture", architecture).put("os", image.getOs());
+      if (architecture.equals(image.getArchitecture()) && !image.getVariant().isEmpty()) {
+        platform.put("variant", image.getVariant());
+      }
     }
     return Reply.ok(json);
   }

@@ -245,6 +245,11 @@ public final class LocalEngine {
     return ask("GET", target, Optional.empty(), headers, REGISTRY_SECONDS);
   }
 
+  /** Has the Engine try a login at its registry. */
+  public Optional<Reply> logIn(JsonNode login) {
+    return ask("POST", "/auth", Optional.of(login), REGISTRY_SECONDS);
+  }
+
   private Optional<Reply> ask(String method, String target, Optional<JsonNode> body, int seconds) {
     return ask(method, target, body, HttpFields.EMPTY, seconds);
   }

@@ -24,6 +24,7 @@ import io.swarmd.dockerapi.http.Target;
 import io.swarmd.model.access.LoginCertificate;
 import io.swarmd.proto.AuditReporter;
 import io.swarmd.proto.CallingUser;
+import io.swarmd.proto.ProviderClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +45,6 @@ public final class Logins extends Handler.Abstract {
   private static final String PATH = "/swarmd/login";
   private static final String CALL = "swarmctl login";
   private static final int MOST_BYTES = 100 << 10;
-  /** The leader may have to ask the provider twice. */
   private static final long TIMEOUT_SECONDS = 25;
 
   private final Managers own;
@@ -74,9 +74,14 @@ public final class Logins extends Handler.Abstract {
     return LoginGrpc.newBlockingStub(own.channel().get()).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
+  /** For calls in which the leader may ask the provider. */
+  private LoginGrpc.LoginBlockingStub patientManager() {
+    return manager().withDeadlineAfter(ProviderClient.LEADER_TIMEOUT);
+  }
+
   private Reply provider() {
     try {
-      return json(manager().getLoginProvider(GetLoginProviderRequest.getDefaultInstance()));
+      return json(patientManager().getLoginProvider(GetLoginProviderRequest.getDefaultInstance()));
     } catch (StatusRuntimeException refused) {
       throw failure(refused);
     }
@@ -84,8 +89,9 @@ public final class Logins extends Handler.Abstract {
 
   private Reply issue(Call call) {
     try {
-      IssueUserCertificateResponse issued = manager().issueUserCertificate(IssueUserCertificateRequest.newBuilder()
-          .setIdToken(call.body().path("idToken").asText()).setCsr(call.body().path("csr").asText()).build());
+      IssueUserCertificateResponse issued = patientManager().issueUserCertificate(IssueUserCertificateRequest.newBuilder()
+          .setIdToken(call.body().path("idToken").asText()).setCsr(call.body().path("csr").asText())
+          .setAccessToken(call.body().path("accessToken").asText()).build());
       audit.loggedIn(issued.getUser().toBuilder().setAddress(call.client()).build(), CALL);
       return json(issued);
     } catch (StatusRuntimeException refused) {
@@ -101,8 +107,8 @@ public final class Logins extends Handler.Abstract {
   /** Names a user whose token is good, and who has no role. */
   private User userOfToken(Call call) {
     try {
-      return manager().checkIdToken(CheckIdTokenRequest.newBuilder().setIdToken(call.body().path("idToken").asText()).build())
-          .getUser();
+      return manager().checkIdToken(CheckIdTokenRequest.newBuilder().setIdToken(call.body().path("idToken").asText())
+          .setAccessToken(call.body().path("accessToken").asText()).build()).getUser();
     } catch (StatusRuntimeException unanswered) {
       return CallingUser.UNKNOWN;
     }

@@ -45,7 +45,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
@@ -66,6 +68,7 @@ class ImageDigestsTest {
   /** By node and name; the node is empty for what some node has. */
   private final Map<String, ImageDescription> onNodes = new ConcurrentHashMap<>();
   private final List<String> asked = new CopyOnWriteArrayList<>();
+  private final Queue<Failure> failures = new ConcurrentLinkedQueue<>();
   private final CountDownLatch answers = new CountDownLatch(1);
   private final BuiltImages built = new BuiltImages();
   private volatile boolean isSilent;
@@ -142,6 +145,9 @@ class ImageDigestsTest {
           if (isSilent) {
             await(answers);
           }
+          Optional.ofNullable(failures.poll()).ifPresent(failure -> {
+            throw failure;
+          });
           String digest = Optional.ofNullable(registry.get(call.variable("name")))
               .orElseThrow(() -> new Failure(401, "no access"));
           ObjectNode json = JsonNodeFactory.instance.objectNode();
@@ -287,5 +293,26 @@ class ImageDigestsTest {
     changed.getTaskBuilder().getContainerBuilder().setImage("nginx:1");
     assertThat(built.marked(changed.build(), marked)).isEqualTo(service("nginx:1").toBuilder()
         .setAnnotations(Annotations.getDefaultInstance()).build());
+  }
+
+  @Test
+  void aPulledImageCountsOnlyIfTheRegistryDoesNotKnowIt() throws IOException {
+    onNode("/app:latest", "sha256:old", true);
+    for (int status : List.of(401, 403, 429, 500)) {
+      failures.add(new Failure(status, "not now"));
+      assertThat(find("app:latest")).startsWith("HTTP/1.1 " + status);
+    }
+    failures.add(new Failure(404, "Path /v1.41/distribution/app:latest/json is not supported"));
+    assertThat(find("app:latest")).as("with Podman").contains("asks no registry");
+    failures.add(new Failure(404, "manifest unknown"));
+    assertThat(find("app:latest")).contains("sha256:old", "\"Platforms\":[]");
+  }
+
+  @Test
+  void theClientsLoginIsTriedWhenTheClustersHasExpired() throws IOException {
+    registry.put("private/web:1", "sha256:new");
+    failures.add(new Failure(403, "denied: your authorization token has expired"));
+    assertThat(find("private/web:1")).contains("sha256:new");
+    assertThat(asked).containsExactly("private/web:1 with login", "private/web:1 with e30=");
   }
 }

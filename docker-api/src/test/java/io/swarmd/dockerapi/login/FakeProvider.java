@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 
@@ -39,6 +40,21 @@ public final class FakeProvider implements AutoCloseable {
   public static final String CLIENT_ID = "swarm";
   public static final String USER_CODE = "WDJB-MJHT";
 
+  /** How real providers differ, by their documentation. */
+  public enum Dialect {
+    STANDARD,
+    /** Demands a secret, has no groups, and its own name for the address that users open. */
+    GOOGLE,
+    /** Has its own claim for verified addresses, and app roles. */
+    ENTRA,
+    /** Has the flag for verified addresses and the groups in UserInfo only. */
+    OKTA,
+    /** Does not name its endpoint for the device flow, and has the groups in UserInfo only. */
+    GITLAB,
+    /** Says of every address that it is not verified. */
+    AUTHENTIK
+  }
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final HttpServer server;
@@ -47,6 +63,8 @@ public final class FakeProvider implements AutoCloseable {
   private final Queue<String> errors = new ArrayDeque<>();
   private final Map<String, String> replaced = new HashMap<>();
   private Map<String, Object> user;
+  private Dialect dialect = Dialect.STANDARD;
+  private Optional<String> issuer = Optional.empty();
   private KeyPair key;
   private int keyNumber;
   private int keyRequests;
@@ -59,8 +77,26 @@ public final class FakeProvider implements AutoCloseable {
     server.start();
   }
 
-  public String issuer() {
-    return "http://127.0.0.1:" + server.getAddress().getPort();
+  public synchronized String issuer() {
+    return issuer.orElse("http://127.0.0.1:" + port());
+  }
+
+  public int port() {
+    return server.getAddress().getPort();
+  }
+
+  /** For a provider that is reached under another address. */
+  public synchronized void callItself(String address) {
+    issuer = Optional.of(address);
+  }
+
+  public synchronized void speak(Dialect next) {
+    dialect = next;
+  }
+
+  /** For UserInfo, about the present user. */
+  public synchronized String accessToken() {
+    return "of-" + user.get("sub");
   }
 
   /** For a policy. */
@@ -104,6 +140,16 @@ public final class FakeProvider implements AutoCloseable {
     Map<String, Object> claims = new HashMap<>(user);
     long now = Instant.now().getEpochSecond();
     claims.putAll(Map.of("iss", issuer(), "aud", CLIENT_ID, "iat", now, "exp", now + 3600));
+    switch (dialect) {
+      case GOOGLE, GITLAB -> claims.remove("groups");
+      case ENTRA -> {
+        claims.put("xms_edov", claims.remove("email_verified"));
+        claims.put("roles", claims.remove("groups"));
+      }
+      case OKTA -> claims.keySet().removeAll(List.of("email_verified", "groups"));
+      case AUTHENTIK -> claims.put("email_verified", false);
+      case STANDARD -> { }
+    }
     return claims;
   }
 
@@ -144,7 +190,8 @@ public final class FakeProvider implements AutoCloseable {
         call.sendResponseHeaders(302, -1);
         return;
       }
-      Map<String, ?> answer = replaced.containsKey(path) ? Map.of() : respond(path, form);
+      Map<String, ?> answer = replaced.containsKey(path) ? Map.of()
+          : path.equals("/userinfo") ? userInfo(call.getRequestHeaders().getFirst("Authorization")) : respond(path, form);
       byte[] body = replaced.containsKey(path) ? replaced.get(path).getBytes(StandardCharsets.UTF_8)
           : JSON.writeValueAsBytes(answer);
       call.getResponseHeaders().set("Content-Type", "application/json");
@@ -153,21 +200,30 @@ public final class FakeProvider implements AutoCloseable {
     }
   }
 
+  private Map<String, ?> userInfo(String authorization) {
+    return !("Bearer " + accessToken()).equals(authorization) ? Map.of("error", "invalid_token")
+        : dialect == Dialect.OKTA || dialect == Dialect.GITLAB ? user : Map.of("sub", user.get("sub"));
+  }
+
   private Map<String, ?> respond(String path, Map<String, String> form) {
+    String device = dialect == Dialect.GITLAB ? "/oauth/authorize_device" : "/device";
     if (path.equals("/.well-known/openid-configuration")) {
       return Map.of("issuer", issuer(), "jwks_uri", issuer() + "/keys", "authorization_endpoint", issuer() + "/authorize",
-          "token_endpoint", issuer() + "/token", "device_authorization_endpoint", issuer() + "/device",
+          "token_endpoint", issuer() + "/token", "userinfo_endpoint", issuer() + "/userinfo",
+          "device_authorization_endpoint", dialect == Dialect.GITLAB ? "" : issuer() + device,
           "scopes_supported", List.of("openid", "email", "groups"));
     }
     if (path.equals("/keys")) {
       keyRequests++;
       return Map.of("keys", List.of(publicKey()));
     }
-    if (!CLIENT_ID.equals(form.get("client_id"))) {
+    if (!CLIENT_ID.equals(form.get("client_id"))
+        || (dialect == Dialect.GOOGLE && path.equals("/token") && !form.containsKey("client_secret"))) {
       return Map.of("error", "invalid_client");
     }
-    if (path.equals("/device")) {
-      return Map.of("device_code", newCode(form), "user_code", USER_CODE, "verification_uri", issuer() + "/activate",
+    if (path.equals(device)) {
+      return Map.of("device_code", newCode(form), "user_code", USER_CODE,
+          dialect == Dialect.GOOGLE ? "verification_url" : "verification_uri", issuer() + "/activate",
           "expires_in", 600, "interval", 1);
     }
     return path.equals("/token") ? redeem(form) : Map.of("error", "invalid_request");
@@ -203,7 +259,7 @@ public final class FakeProvider implements AutoCloseable {
     if (asked.containsKey("nonce")) {
       claims.put("nonce", asked.get("nonce"));
     }
-    return Map.of("access_token", "unused", "token_type", "Bearer", "id_token", token(claims));
+    return Map.of("access_token", accessToken(), "token_type", "Bearer", "id_token", token(claims));
   }
 
   private static boolean isProven(Map<String, String> asked, Map<String, String> form) {

@@ -4,20 +4,22 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.crypto.ECDSAVerifier;
+import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.RSAKey;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.OidcProvider;
-import io.swarmd.api.v1.User;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.PublicKey;
-import java.security.Signature;
+import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 
 /** A signed ID token (teams sheet, 5.1). Its methods throw {@code UNAUTHENTICATED} with the reason, and never quote the token. */
 final class IdToken {
@@ -26,38 +28,29 @@ final class IdToken {
       .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
   private static final int LONGEST = 64 * 1024;
-  private static final int LONGEST_NAME = 256;
   private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
   /** A token may be valid for a day, and must not start new logins for that long. Some providers date it back by 5 minutes. */
   private static final Duration OLDEST = Duration.ofMinutes(10);
-  /** Without "none" and HMAC: anybody can make those with public values. */
-  private static final Map<String, String> SIGNATURES = Map.of("RS256", "SHA256withRSA", "ES256", "SHA256withECDSAinP1363Format");
 
-  private final JsonNode header;
+  private final JWSObject signed;
   private final JsonNode claims;
-  private final byte[] signed;
-  private final byte[] signature;
 
   IdToken(String text) {
     if (text.length() > LONGEST) {
       throw refused("is longer than " + LONGEST + " characters");
     }
-    String[] parts = text.split("\\.", -1);
-    if (parts.length != 3) {
-      throw refused("is not a signed JSON Web Token");
-    }
     try {
-      header = JSON.readTree(Base64.getUrlDecoder().decode(parts[0]));
-      claims = JSON.readTree(Base64.getUrlDecoder().decode(parts[1]));
-      signature = Base64.getUrlDecoder().decode(parts[2]);
-    } catch (IOException | IllegalArgumentException malformed) {
+      signed = JWSObject.parse(text);
+      claims = JSON.readTree(signed.getPayload().toBytes());
+    } catch (IOException | ParseException | RuntimeException malformed) {
       throw refused("is not a signed JSON Web Token");
     }
-    signed = (parts[0] + "." + parts[1]).getBytes(StandardCharsets.US_ASCII);
-    if (!SIGNATURES.containsKey(algorithm())) {
-      throw refused("is not signed with RS256 or ES256");
+    // Not HMAC: anybody can make that with public values.
+    JWSAlgorithm algorithm = signed.getHeader().getAlgorithm();
+    if (!JWSAlgorithm.Family.RSA.contains(algorithm) && !JWSAlgorithm.Family.EC.contains(algorithm)) {
+      throw refused("is not signed with RSA or ECDSA");
     }
-    if (header.has("crit")) {
+    if (signed.getHeader().getCriticalParams() != null) {
       throw refused("has critical extensions");
     }
   }
@@ -66,22 +59,15 @@ final class IdToken {
     return Status.UNAUTHENTICATED.withDescription("the ID token " + reason).asRuntimeException();
   }
 
-  String algorithm() {
-    return header.path("alg").asText();
-  }
-
-  /** Empty if the token names no key. */
-  String keyId() {
-    return header.path("kid").asText("");
-  }
-
-  boolean isSignedBy(PublicKey key) {
+  boolean isSignedBy(JWK key) {
+    JWSHeader header = signed.getHeader();
+    if ((header.getKeyID() != null && !header.getKeyID().equals(key.getKeyID()))
+        || (key.getAlgorithm() != null && !key.getAlgorithm().equals(header.getAlgorithm()))) {
+      return false;
+    }
     try {
-      Signature check = Signature.getInstance(SIGNATURES.get(algorithm()));
-      check.initVerify(key);
-      check.update(signed);
-      return check.verify(signature);
-    } catch (GeneralSecurityException wrong) {
+      return signed.verify(key instanceof RSAKey rsa ? new RSASSAVerifier(rsa) : new ECDSAVerifier(key.toECKey()));
+    } catch (JOSEException otherKind) {
       return false;
     }
   }
@@ -98,8 +84,8 @@ final class IdToken {
     return Instant.ofEpochSecond(seconds.asLong());
   }
 
-  /** Checks the claims, but not the signature. */
-  User user(OidcProvider provider, String nonce, Instant now) {
+  /** Checks the claims, but not the signature, and returns them. */
+  JsonNode checkedClaims(OidcProvider provider, String nonce, Instant now) {
     if (!provider.getIssuer().equals(claims.path("iss").textValue())) {
       throw refused("is not from the issuer " + provider.getIssuer());
     }
@@ -121,35 +107,10 @@ final class IdToken {
     if (!nonce.isEmpty() && !nonce.equals(claims.path("nonce").textValue())) {
       throw refused("belongs to another login");
     }
-    List<String> groups = texts(claim(provider.getGroupsClaim().isEmpty() ? "groups" : provider.getGroupsClaim()));
-    return User.newBuilder().setWay(User.Way.OIDC).setName(name(provider))
-        .addAllGroups(groups.stream().filter(IdToken::isName).distinct().map(group -> "oidc:" + group).toList()).build();
+    return claims;
   }
 
-  private String name(OidcProvider provider) {
-    String claim = provider.getNameClaim().isEmpty() ? "email" : provider.getNameClaim();
-    String name = claim(claim).textValue();
-    if (name == null || !isName(name)) {
-      throw refused("has no name in the claim " + claim + ": check the scopes and the name claim in the policy");
-    }
-    // At many providers users may type in any address. Some providers write the flag as a text.
-    if (claim.equals("email") && !claims.path("email_verified").asText().equals("true")) {
-      throw refused("has the email address " + name + ", which the provider has not verified");
-    }
-    return name;
-  }
-
-  /** Dots lead into objects, as in Keycloak's {@code realm_access.roles}, unless a claim has the whole name. */
-  private JsonNode claim(String name) {
-    return claims.has(name) ? claims.get(name) : claims.at("/" + name.replace('.', '/'));
-  }
-
-  private static boolean isName(String text) {
-    return !text.isBlank() && text.length() <= LONGEST_NAME && text.codePoints().noneMatch(
-        point -> Character.isISOControl(point) || Character.getType(point) == Character.SURROGATE);
-  }
-
-  private static List<String> texts(JsonNode oneOrMany) {
+  static List<String> texts(JsonNode oneOrMany) {
     return oneOrMany.isTextual() ? List.of(oneOrMany.textValue()) : !oneOrMany.isArray() ? List.of()
         : oneOrMany.valueStream().filter(JsonNode::isTextual).map(JsonNode::textValue).toList();
   }

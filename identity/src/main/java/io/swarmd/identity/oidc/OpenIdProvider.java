@@ -1,7 +1,11 @@
 package io.swarmd.identity.oidc;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Timestamp;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.RSAKey;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.CheckIdTokenResponse;
@@ -10,21 +14,13 @@ import io.swarmd.api.v1.OidcProvider;
 import io.swarmd.loop.Environment;
 import io.swarmd.proto.ProviderClient;
 import java.io.IOException;
-import java.math.BigInteger;
-import java.security.AlgorithmParameters;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
-import java.security.PublicKey;
-import java.security.spec.ECGenParameterSpec;
-import java.security.spec.ECParameterSpec;
-import java.security.spec.ECPoint;
-import java.security.spec.ECPublicKeySpec;
-import java.security.spec.RSAPublicKeySpec;
+import java.text.ParseException;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A provider with its endpoints and keys, which are fetched when needed (teams sheet, 5.1). Methods block, and throw statuses.
@@ -32,6 +28,7 @@ import java.util.stream.Stream;
  */
 public final class OpenIdProvider {
 
+  private static final Logger log = LoggerFactory.getLogger(OpenIdProvider.class);
   /** A key that the provider has withdrawn counts no longer than this. */
   private static final Duration KEPT = Duration.ofMinutes(10);
   /** Anybody can send tokens with unknown keys, which must not flood the provider. */
@@ -39,9 +36,7 @@ public final class OpenIdProvider {
   private static final int LEAST_RSA_BITS = 2048;
   private static final int MOST_KEYS = 100;
 
-  private record Key(String id, String algorithm, PublicKey key) {}
-
-  private record Fetched(LoginProvider endpoints, List<Key> keys, long atNanos) {}
+  private record Fetched(LoginProvider endpoints, String userInfo, List<JWK> keys, long atNanos) {}
 
   private final OidcProvider settings;
   private final Environment environment;
@@ -66,17 +61,47 @@ public final class OpenIdProvider {
 
   /** @param nonce empty if the token need not have one */
   public CheckIdTokenResponse check(String text, String nonce) {
+    return check(text, nonce, "");
+  }
+
+  /** @param accessToken empty if UserInfo is not to be asked */
+  public CheckIdTokenResponse check(String text, String nonce, String accessToken) {
     IdToken token = new IdToken(text);
-    if (!hasSigned(current(), token) && !hasSigned(refreshed(), token)) {
+    Fetched provider = current();
+    if (provider.keys().stream().noneMatch(token::isSignedBy) && refreshed().keys().stream().noneMatch(token::isSignedBy)) {
       throw IdToken.refused("is not signed by a key of " + settings.getIssuer());
     }
-    return CheckIdTokenResponse.newBuilder().setUser(token.user(settings, nonce, environment.now()))
+    UserClaims claims = new UserClaims(settings, token.checkedClaims(settings, nonce, environment.now()));
+    String missingGroups = claims.missingGroups();
+    if (!(claims.hasName() && claims.hasGroups()) && !accessToken.isEmpty() && !provider.userInfo().isEmpty()) {
+      try {
+        claims = new UserClaims(settings, claims.token(), userInfo(provider.userInfo(), accessToken, claims.token()));
+        missingGroups = claims.missingGroups();
+      } catch (IOException unanswered) {
+        if (!claims.hasName()) {
+          throw unusable(unanswered);
+        }
+        missingGroups = missingGroups.isEmpty() ? unanswered.getMessage() : missingGroups;
+      }
+    }
+    return CheckIdTokenResponse.newBuilder().setUser(claims.user()).setMissingGroups(missingGroups)
         .setExpiresAt(Timestamp.newBuilder().setSeconds(token.expiry().getEpochSecond())).build();
   }
 
-  private static boolean hasSigned(Fetched provider, IdToken token) {
-    return provider.keys().stream().anyMatch(key -> key.algorithm().equals(token.algorithm())
-        && (token.keyId().isEmpty() || key.id().equals(token.keyId())) && token.isSignedBy(key.key()));
+  private JsonNode userInfo(String url, String accessToken, JsonNode token) throws IOException {
+    try (ProviderClient client = new ProviderClient(settings.getCaCertificates())) {
+      JsonNode info = json(url, client.get(url, accessToken));
+      // Otherwise a user could add the access token of somebody else.
+      if (!token.path("sub").isTextual() || !token.path("sub").equals(info.path("sub"))) {
+        throw IdToken.refused("is for another user than the access token");
+      }
+      return info;
+    }
+  }
+
+  private static StatusRuntimeException unusable(IOException cause) {
+    log.warn("the login provider cannot be used: {}", cause.getMessage());
+    return Status.UNAVAILABLE.withDescription("the login provider cannot be used: " + cause.getMessage()).asRuntimeException();
   }
 
   private Fetched current() {
@@ -95,9 +120,8 @@ public final class OpenIdProvider {
         try {
           known = fetch();
           failure = null;
-        } catch (IOException unusable) {
-          failure = Status.UNAVAILABLE.withDescription("the login provider cannot be used: " + unusable.getMessage())
-              .asRuntimeException();
+        } catch (IOException unanswered) {
+          failure = unusable(unanswered);
         }
         triedNanos = environment.monotonicNanos();
       }
@@ -123,8 +147,11 @@ public final class OpenIdProvider {
           .addAllScopes(scopes(document)).setCaCertificates(settings.getCaCertificates())
           .setAuthorizationEndpoint(endpoint(document, "authorization_endpoint"))
           .setTokenEndpoint(endpoint(document, "token_endpoint"))
-          .setDeviceAuthorizationEndpoint(endpoint(document, "device_authorization_endpoint")).build();
-      return new Fetched(endpoints,
+          .setDeviceAuthorizationEndpoint(settings.getDeviceAuthorizationEndpoint().isEmpty()
+              ? endpoint(document, "device_authorization_endpoint") : settings.getDeviceAuthorizationEndpoint())
+          .setClientSecret(settings.getClientSecret()).build();
+      // It is checked when it is used: a provider whose tokens have all claims works without it.
+      return new Fetched(endpoints, document.path("userinfo_endpoint").asText(""),
           read(client, keys).path("keys").valueStream().limit(MOST_KEYS).flatMap(key -> key(key).stream()).toList(),
           environment.monotonicNanos());
     }
@@ -144,7 +171,10 @@ public final class OpenIdProvider {
   }
 
   private static JsonNode read(ProviderClient client, String url) throws IOException {
-    ProviderClient.Answer answer = client.get(url);
+    return json(url, client.get(url));
+  }
+
+  private static JsonNode json(String url, ProviderClient.Answer answer) throws IOException {
     if (answer.status() != 200) {
       throw new IOException(url + " answers with the status " + answer.status());
     }
@@ -156,31 +186,16 @@ public final class OpenIdProvider {
   }
 
   /** Empty for keys of other kinds and uses, and for weak or malformed ones. */
-  private static Optional<Key> key(JsonNode key) {
-    String type = key.path("kty").asText();
-    String algorithm = type.equals("RSA") ? "RS256" : "ES256";
-    if (!key.path("use").asText("sig").equals("sig") || !key.path("alg").asText(algorithm).equals(algorithm)) {
+  private static Optional<JWK> key(JsonNode json) {
+    if (!(json instanceof ObjectNode fields) || !json.path("use").asText("sig").equals("sig")) {
       return Optional.empty();
     }
-    String id = key.path("kid").asText("");
     try {
-      if (type.equals("RSA") && number(key, "n").bitLength() >= LEAST_RSA_BITS) {
-        return Optional.of(new Key(id, algorithm,
-            KeyFactory.getInstance("RSA").generatePublic(new RSAPublicKeySpec(number(key, "n"), number(key, "e")))));
-      }
-      if (type.equals("EC") && key.path("crv").asText().equals("P-256")) {
-        AlgorithmParameters curve = AlgorithmParameters.getInstance("EC");
-        curve.init(new ECGenParameterSpec("secp256r1"));
-        return Optional.of(new Key(id, algorithm, KeyFactory.getInstance("EC").generatePublic(new ECPublicKeySpec(
-            new ECPoint(number(key, "x"), number(key, "y")), curve.getParameterSpec(ECParameterSpec.class)))));
-      }
-      return Optional.empty();
-    } catch (GeneralSecurityException | RuntimeException malformed) {
+      // The library would also judge the certificates beside a key, which nobody needs here.
+      return Optional.of(JWK.parse(fields.retain("kty", "kid", "alg", "n", "e", "crv", "x", "y").toString()))
+          .filter(key -> key instanceof ECKey || (key instanceof RSAKey && key.size() >= LEAST_RSA_BITS));
+    } catch (ParseException | RuntimeException malformed) {
       return Optional.empty();
     }
-  }
-
-  private static BigInteger number(JsonNode key, String name) {
-    return new BigInteger(1, Base64.getUrlDecoder().decode(key.path(name).asText()));
   }
 }

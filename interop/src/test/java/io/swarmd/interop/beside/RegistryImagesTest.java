@@ -12,6 +12,7 @@ import io.swarmd.interop.stack.MachineSwarm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -164,5 +165,34 @@ class RegistryImagesTest {
     } finally {
       registry.require("", "");
     }
+  }
+
+  @Test
+  void anUpdateWithoutItsLoginRollsBackAndAnExpiredLoginOfTheSwarmIsPassedOver() throws IOException {
+    String image = push("locked:2", "two");
+    String config = machines.folder().resolve("ci").toString();
+    manager.docker("service", "create", "-d", "--name", "locked", "--stop-grace-period", "0s", "--no-resolve-image",
+        "--constraint", "node.hostname==m1", "--update-failure-action", "rollback", "--update-monitor", "1s", PythonImage.NAME,
+        "sleep", "1000").orFail();
+    machines.swarm().awaitRunning("locked", 1);
+    registry.require("ci", "fresh");
+    try {
+      manager.docker("service", "update", "-d", "--image", image, "locked").orFail();
+      awaitUpdate("locked", "rollback_completed");
+
+      logIn("expired");
+      Files.writeString(Files.createDirectories(Path.of(config)).resolve("config.json"),
+          "{\"auths\":{\"" + registry.name() + "\":{\"auth\":\"Y2k6ZnJlc2g=\"}}}");
+      manager.docker("--config", config, "service", "update", "-d", "--with-registry-auth", "--image", image, "locked").orFail();
+      awaitUpdate("locked", "completed");
+    } finally {
+      registry.require("", "");
+    }
+  }
+
+  private static void awaitUpdate(String service, String state) {
+    await().atMost(Swarm.PATIENCE).pollInterval(Duration.ofSeconds(1)).untilAsserted(() ->
+        assertThat(manager.docker("service", "inspect", "-f", "{{.UpdateStatus.State}}", service).text().strip())
+            .as(() -> manager.docker("service", "ps", "--no-trunc", service).text()).isEqualTo(state));
   }
 }

@@ -78,7 +78,7 @@ class PodmanTest {
   @Tag("looks-after-itself-38")
   void volumeMovesFromPodmanToDockerAndBackWithItsOwners() {
     List<String> way = List.of(PodmanSwarm.LINKED, PodmanSwarm.DOCKER, PodmanSwarm.LINKED, PodmanSwarm.FOUND);
-    String list = "cd /work && stat -c '%N %u:%g %a %h %Y' * d/* && cat h";
+    String list = "cd /work && stat -c '%N %u:%g %a %h %Y' * d/* && stat -c %u:%g . && cat h";
     List<String> nodes = List.of(PodmanSwarm.FOUND, PodmanSwarm.LINKED, PodmanSwarm.DOCKER, PodmanSwarm.PLAIN);
     try {
       nodes.stream().filter(node -> !node.equals(way.getFirst())).forEach(node -> availability(node, "pause"));
@@ -86,8 +86,8 @@ class PodmanTest {
       only("moving");
       String before = swarm.in(way.getFirst(), "moving", """
           cd /work && mkdir d && echo kept > d/f && perl -e 'link "d/f", "h"; symlink "d/f", "s"; chown 70, 71, "d", "h"' &&
-          chmod 4750 h && touch -h -d @1000000000 * &&\s""" + list).orFail();
-      assertThat(before).contains("70:71 4750 2 1000000000");
+          chmod 4750 h && perl -e 'chown 999, 999, "."' && touch -h -d @1000000000 * &&\s""" + list).orFail();
+      assertThat(before).contains("70:71 4750 2 1000000000", "999:999");
       for (int step = 1; step < way.size(); step++) {
         Task former = only("moving");
         availability(way.get(step), "active");

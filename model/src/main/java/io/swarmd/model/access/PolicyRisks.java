@@ -32,6 +32,9 @@ public final class PolicyRisks {
     if (message.getOperatorsList().contains("*")) {
       warnings.add("operators has \"*\": everybody who is known may drain and label nodes");
     }
+    if (!message.getOidc().getClientSecret().isEmpty()) {
+      warnings.add("oidc.client_secret is given to everybody who tries to log in: allow that client nothing but logins of users");
+    }
     for (Team team : message.getTeamsList()) {
       for (String stack : team.getStacksList()) {
         policy.ownerOfName(stack).filter(other -> !other.getName().equals(team.getName())).ifPresent(other ->

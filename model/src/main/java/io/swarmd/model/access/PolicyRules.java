@@ -142,6 +142,12 @@ public final class PolicyRules {
       add("oidc.issuer", "must be an address that begins with https://, without ? or #");
     }
     checkText("oidc.client_id", provider.getClientId());
+    if (!provider.getClientSecret().isEmpty()) {
+      checkText("oidc.client_secret", provider.getClientSecret());
+    }
+    if (!provider.getDeviceAuthorizationEndpoint().isEmpty() && !isIssuer(provider.getDeviceAuthorizationEndpoint())) {
+      add("oidc.device_authorization_endpoint", "must be an address that begins with https://, without ? or #");
+    }
     if (!provider.getNameClaim().isEmpty()) {
       checkText("oidc.name_claim", provider.getNameClaim());
     }
@@ -180,7 +186,8 @@ public final class PolicyRules {
 
   private void checkTeam(String field, Team team) {
     each(field + ".members", team.getMembersList(), this::checkPerson);
-    if (team.getQuota().getNanoCpus() < 0 || team.getQuota().getMemoryBytes() < 0 || team.getQuota().getTasks() < 0) {
+    if (team.getQuota().getNanoCpus() < 0 || team.getQuota().getMemoryBytes() < 0 || team.getQuota().getTasks() < 0
+        || team.getQuota().getStoreBytes() < 0 || team.getQuota().getAddresses() < 0) {
       add(field + ".quota", "must not be negative");
     }
     List<PortRange> ports = limited(field + ".ports", team.getPortsList());

@@ -5,15 +5,20 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
 import io.swarmd.api.SecretSpec;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A login that all nodes use for a registry: a secret with a label that names the registry (docs/images.md). */
 public final class RegistryLogin {
 
   public static final String LABEL = "swarmd.registry";
 
+  private static final String FALLBACK = "swarmd.fallback";
   private static final String DOCKER_HUB = "https://index.docker.io/v1/";
 
   private RegistryLogin() {}
@@ -39,10 +44,71 @@ public final class RegistryLogin {
       // Some Engines use a login only if it names the registry.
       login.putFields("serveraddress", Value.newBuilder()
           .setStringValue(ImageName.of("image").host().equals(registry) ? DOCKER_HUB : registry).build());
-      return Base64.getUrlEncoder().encodeToString(
-          JsonFormat.printer().omittingInsignificantWhitespace().print(login).getBytes(StandardCharsets.UTF_8));
+      return encode(login);
     } catch (InvalidProtocolBufferException malformed) {
       throw wrong(secret);
+    }
+  }
+
+  /** Adds the login to try if the first is refused. Engines ignore it. Both are as Engines expect them. */
+  public static String withFallback(String first, String second) {
+    return second.isEmpty() ? first
+        : encode(decode(first).putFields(FALLBACK, Value.newBuilder().setStringValue(second).build()));
+  }
+
+  /** What {@link #withFallback} has added; empty if nothing. */
+  public static String fallback(String login) {
+    return text(decode(login), FALLBACK);
+  }
+
+  /**
+   * The wanted spec without a login that was only carried over from a stored spec with another registry. Its password must not
+   * follow the image to whatever host somebody names.
+   */
+  public static ServiceSpec withoutForeign(ServiceSpec wanted, Service stored) {
+    String login = loginOf(wanted);
+    List<String> before = Stream.of(stored.getSpec(), stored.getPreviousSpec()).filter(spec -> loginOf(spec).equals(login))
+        .map(RegistryLogin::hostOf).toList();
+    if (login.isEmpty() || before.isEmpty() || before.contains(hostOf(wanted))) {
+      return wanted;
+    }
+    String named = text(decode(login), "serveraddress");
+    if (!named.isEmpty() && ImageName.host(named).equals(hostOf(wanted))) {
+      return wanted;
+    }
+    ServiceSpec.Builder without = wanted.toBuilder();
+    without.getTaskBuilder().getContainerBuilder().clearPullOptions();
+    return without.build();
+  }
+
+  private static String loginOf(ServiceSpec spec) {
+    return spec.getTask().getContainer().getPullOptions().getRegistryAuth();
+  }
+
+  private static String hostOf(ServiceSpec spec) {
+    return ImageName.of(spec.getTask().getContainer().getImage()).host();
+  }
+
+  private static String encode(Struct.Builder login) {
+    try {
+      return Base64.getUrlEncoder().encodeToString(
+          JsonFormat.printer().omittingInsignificantWhitespace().print(login).getBytes(StandardCharsets.UTF_8));
+    } catch (InvalidProtocolBufferException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  /** Without fields if the text is no login. */
+  private static Struct.Builder decode(String login) {
+    Struct.Builder fields = Struct.newBuilder();
+    try {
+      if (!login.isEmpty()) {
+        JsonFormat.parser().merge(
+            new String(Base64.getUrlDecoder().decode(login.replace('+', '-').replace('/', '_')), StandardCharsets.UTF_8), fields);
+      }
+      return fields;
+    } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {
+      return Struct.newBuilder();
     }
   }
 

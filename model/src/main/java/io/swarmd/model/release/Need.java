@@ -9,13 +9,20 @@ import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Volume;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.OidcProvider;
+import io.swarmd.api.v1.Team;
+import io.swarmd.api.v1.TeamQuota;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.network.NetworkTraits;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Something that managers before a release would ignore or end on. Pure.
@@ -43,7 +50,7 @@ public record Need(Release release, String what) {
           third("registry login " + secret.getSpec().getAnnotations().getName());
       case Volume volume when !((Volume) before).hasSpec() ->
           third("cluster volume " + volume.getSpec().getAnnotations().getName());
-      case Resource resource when resource.getId().equals(Policy.ID) -> third("an access policy");
+      case Resource resource when resource.getId().equals(Policy.ID) -> ofPolicy(Policy.of(resource).message());
       default -> Optional.empty();
     };
   }
@@ -54,6 +61,18 @@ public record Need(Release release, String what) {
         .sorted().collect(Collectors.joining(", "));
     return older.isEmpty() ? Optional.empty() : Optional.of(what + " needs a newer swarmd on all managers: upgrade " + older
         + " first (if one no longer exists, remove it)");
+  }
+
+  private static Optional<Need> ofPolicy(AccessPolicy policy) {
+    OidcProvider oidc = policy.getOidc();
+    List<TeamQuota> quotas = policy.getTeamsList().stream().map(Team::getQuota).toList();
+    return Stream.of(Map.entry("oidc.client_secret", !oidc.getClientSecret().isEmpty()),
+            Map.entry("oidc.device_authorization_endpoint", !oidc.getDeviceAuthorizationEndpoint().isEmpty()),
+            Map.entry("oidc.trust_email", oidc.getTrustEmail()),
+            Map.entry("quota.store", quotas.stream().anyMatch(quota -> quota.getStoreBytes() > 0)),
+            Map.entry("quota.addresses", quotas.stream().anyMatch(quota -> quota.getAddresses() > 0)))
+        .filter(Map.Entry::getValue).findFirst().map(key -> new Need(Release.FOURTH, key.getKey() + " in the access policy"))
+        .or(() -> third("an access policy"));
   }
 
   private static Optional<Need> third(String what) {

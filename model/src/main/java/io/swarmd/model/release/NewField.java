@@ -17,6 +17,8 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumePublishStatus;
+import io.swarmd.api.v1.OidcProvider;
+import io.swarmd.api.v1.TeamQuota;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -70,7 +72,12 @@ public record NewField(FieldDescriptor field, Release since, Meanwhile meanwhile
       write(VolumePublishStatus.getDescriptor(), "csi_node_id", THIRD),
 
       write(NodeDescription.getDescriptor(), "release", FOURTH),
-      write(NodeDescription.getDescriptor(), "version", FOURTH));
+      write(NodeDescription.getDescriptor(), "version", FOURTH),
+      write(OidcProvider.getDescriptor(), "client_secret", FOURTH),
+      write(OidcProvider.getDescriptor(), "device_authorization_endpoint", FOURTH),
+      write(OidcProvider.getDescriptor(), "trust_email", FOURTH),
+      write(TeamQuota.getDescriptor(), "store_bytes", FOURTH),
+      write(TeamQuota.getDescriptor(), "addresses", FOURTH));
 
   private static final Map<Descriptor, List<NewField>> GATED = ALL.stream().filter(added -> added.meanwhile != Meanwhile.WRITE)
       .collect(Collectors.groupingBy(added -> added.field.getContainingType()));

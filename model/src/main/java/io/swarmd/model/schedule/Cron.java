@@ -21,6 +21,7 @@ public final class Cron {
   private static final Map<String, String> NAMED = Map.of(
       "@yearly", "0 0 1 1 *", "@annually", "0 0 1 1 *", "@monthly", "0 0 1 * *", "@weekly", "0 0 * * 0",
       "@daily", "0 0 * * *", "@midnight", "0 0 * * *", "@hourly", "0 * * * *");
+  private static final int LONGEST = 1000;
   private static final Pattern ZONE = Pattern.compile("(?:CRON_)?TZ=(\\S*)\\s+(.*)");
   private static final Pattern EVERY = Pattern.compile("@every\\s+(.*)");
   private static final Pattern SPAN = Pattern.compile("(\\d+h)?(\\d+m)?(\\d+s)?");
@@ -46,8 +47,14 @@ public final class Cron {
    */
   public static Cron parse(String expression, ZoneId zone) {
     String text = expression.strip();
+    if (text.length() > LONGEST) {
+      throw new InvalidScheduleException("it is longer than " + LONGEST + " characters");
+    }
     Matcher withZone = ZONE.matcher(text);
     if (withZone.matches()) {
+      if (ZONE.matcher(withZone.group(2)).matches()) {
+        throw new InvalidScheduleException("it names more than one time zone");
+      }
       return parse(withZone.group(2), zone(withZone.group(1)));
     }
     Matcher every = EVERY.matcher(text);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * When a service runs, as its labels say it (docs/schedules.md): ours, or those of the helper swarm-cronjob.
@@ -39,6 +40,12 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
     static final String SCHEDULE = "swarm.cronjob.schedule";
     static final String SKIP_RUNNING = "swarm.cronjob.skip-running";
     static final String REPLICAS = "swarm.cronjob.replicas";
+    /** What Go reads as true, in lower case. */
+    private static final Set<String> TRUE = Set.of("true", "t", "1");
+
+    static boolean isOn(Annotations service, String label) {
+      return TRUE.contains(service.getLabelsOrDefault(label, "").toLowerCase(Locale.ROOT));
+    }
   }
 
   /** Whether labels of the service ask for a schedule, readable or not. */
@@ -52,7 +59,7 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
 
   /** Whether the schedule is in the labels of a helper. */
   public static boolean isOfHelper(Annotations service) {
-    return !isOurs(service) && Boolean.parseBoolean(service.getLabelsOrDefault(Helper.ENABLE, ""))
+    return !isOurs(service) && Helper.isOn(service, Helper.ENABLE)
         && service.containsLabels(Helper.SCHEDULE);
   }
 
@@ -84,7 +91,7 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
       String text = service.getLabelsOrThrow(Helper.SCHEDULE);
       String replicas = service.getLabelsOrDefault(Helper.REPLICAS, "1");
       return new Schedule(text, Cron.parse(text, ZoneOffset.UTC),
-          !Boolean.parseBoolean(service.getLabelsOrDefault(Helper.SKIP_RUNNING, "")), DEFAULT_LATE,
+          !Helper.isOn(service, Helper.SKIP_RUNNING), DEFAULT_LATE,
           OptionalLong.of(replicas.matches("\\d{1,6}") ? Long.parseLong(replicas) : 1), true);
     }
     String text = service.getLabelsOrThrow(LABEL);

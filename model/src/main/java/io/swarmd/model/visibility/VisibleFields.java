@@ -145,13 +145,14 @@ public final class VisibleFields {
   /** Labels whose values are commands or their environment. */
   private static final Pattern COMMAND_LABEL = Pattern.compile("(?is)ofelia\\..*\\.(command|environment)");
 
-  /** Errors of tasks, and copies of them. They may end with what a health check wrote. */
+  /** Errors of tasks, and copies of them. They may end with what a health check wrote, or with the command. */
   private static final Map<String, Set<String>> ERRORS = parse("""
       Rollout.Trial failure
       TaskStatus message err
       UpdateStatus message
       """);
-  private static final Pattern HEALTH_OUTPUT = Pattern.compile("(?s)(?<=unhealthy container).*");
+  private static final Pattern CONTENT = Pattern.compile(
+      "(?s)(?<=unhealthy container).*|(?<=\\bexec): \".*|(?<=executable file) `.*|(?<=\\bcommand) \".*");
 
   private static final Filter FOR_USERS = new Filter(VisibleFields::isForUsers, false);
   private static final Filter FOR_VIEWERS = new Filter(
@@ -237,7 +238,7 @@ public final class VisibleFields {
         if (isHidden(field)) {
           shown.clearField(field);
         } else if (mayHaveOutput(field)) {
-          shown.setField(field, HEALTH_OUTPUT.matcher((String) message.getField(field)).replaceFirst(""));
+          shown.setField(field, CONTENT.matcher((String) message.getField(field)).replaceFirst(""));
         } else if (field.isRepeated()) {
           shown.setField(field, ((List<?>) message.getField(field)).stream()
               .map(part -> mayHaveCommands(field) ? withoutCommand((Message) part) : apply((Message) part)).toList());

@@ -13,6 +13,7 @@ import io.swarmd.api.Object;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -97,6 +98,16 @@ class VisibleFieldsTest {
     assertThat(VisibleFields.of(task.build())).isEqualTo(task.build());
     assertThat(VisibleFields.forViewers(task.build()).toString()).contains("(137): dockerexec: unhealthy container", "splunk")
         .doesNotContain(SECRET, "options");
+  }
+
+  @Test
+  void viewersGetNoCommandFromAnError() {
+    for (String error : List.of("exec: \"%s\": executable file not found in $PATH", "crun: executable file `%s` not found",
+        "command \"%s\" does not exist on this node")) {
+      Task.Builder task = Task.newBuilder();
+      task.getStatusBuilder().setErr(error.formatted("mysql --password=" + SECRET));
+      assertThat(VisibleFields.forViewers(task.build()).getStatus().getErr()).isNotEmpty().doesNotContain(SECRET);
+    }
   }
 
   @Test

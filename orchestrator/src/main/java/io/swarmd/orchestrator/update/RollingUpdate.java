@@ -2,10 +2,12 @@ package io.swarmd.orchestrator.update;
 
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.UpdateConfig.FailureAction;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.model.scaling.AskedCount;
 import io.swarmd.model.scaling.Scaling;
+import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.update.UpdateRule;
 import java.time.Instant;
@@ -105,6 +107,11 @@ final class RollingUpdate {
 
   boolean startsFirst() {
     return rule.order() == UpdateOrder.START_FIRST;
+  }
+
+  /** Nothing comes after a rollback, and a sticky slot waits for its node whichever version it has. */
+  boolean failsWhenStalled() {
+    return !rollback && rule.failureAction() != FailureAction.CONTINUE && !Sticky.isOn(spec);
   }
 
   Instant startedAt() {

@@ -22,6 +22,7 @@ import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -43,7 +44,14 @@ import java.util.function.Predicate;
  */
 public final class UpdateSupervisor {
 
+  /** Long enough for a machine to restart. */
+  private static final Duration LONGEST_STALL = Duration.ofMinutes(10);
+
+  /** A task that an update waits for, and that reports an obstacle: no node, address, network, image or volume. */
+  private record Stall(Task task, Instant until) {}
+
   private final Worklist work;
+  private final Map<Slot, Stall> stalls = new HashMap<>();
   private final Map<String, RollingUpdate> updates = new HashMap<>();
   private final UpdateStatuses statuses;
   /** The slots of the tasks whose start or end an update waits for. */
@@ -182,6 +190,7 @@ public final class UpdateSupervisor {
   private void end(String serviceId) {
     if (updates.remove(serviceId) != null) {
       tasks.values().removeIf(slot -> slot.serviceId().equals(serviceId));
+      stalls.keySet().removeIf(slot -> slot.serviceId().equals(serviceId));
     }
   }
 
@@ -290,7 +299,36 @@ public final class UpdateSupervisor {
     if (awaiting(update, slot, task.getId()).filter(stage -> up || stage.spare() && refused(task)).isPresent()) {
       cameUp(update, slot, task, now);
     }
+    watchStall(update, slot, task, now);
     return Optional.empty();
+  }
+
+  private void watchStall(RollingUpdate update, Slot slot, Task task, Instant now) {
+    Optional<Stall> known = Optional.ofNullable(stalls.get(slot)).filter(stall -> stall.task().getId().equals(task.getId()));
+    boolean blocked = TaskStates.observed(task) < TaskState.RUNNING_VALUE && !task.getStatus().getErr().isEmpty();
+    if (blocked && update.failsWhenStalled() && awaiting(update, slot, task.getId()).isPresent()) {
+      stalls.put(slot, new Stall(task, known.map(Stall::until).orElse(now.plus(LONGEST_STALL))));
+      if (known.isEmpty()) {
+        ends.add(slot, now.plus(LONGEST_STALL));
+      }
+    } else if (known.isPresent()) {
+      stalls.remove(slot);
+    }
+  }
+
+  /** Whatever the failure ratio: going on would stop more tasks whose successors find no room. */
+  private void failIfStalled(RollingUpdate update, Slot slot, Instant now) {
+    Stall stall = stalls.get(slot);
+    if (stall == null || stall.until().isAfter(now)) {
+      return;
+    }
+    stalls.remove(slot);
+    if (!update.stopped() && awaiting(update, slot, stall.task().getId()).isPresent()) {
+      Task.Builder failed = stall.task().toBuilder();
+      failed.getStatusBuilder().setErr(
+          "not started for " + LONGEST_STALL.toMinutes() + " minutes: " + failed.getStatus().getErr());
+      fail(update, failed.build());
+    }
   }
 
   /** A task of the update has to stop, for example because its node is lost. The update continues with its replacement. */
@@ -353,9 +391,12 @@ public final class UpdateSupervisor {
   }
 
   private void countEnd(RollingUpdate update, Task task, Instant now) {
-    if (!update.tally().ended(task.getId(), now) || update.stopped()) {
-      return;
+    if (update.tally().ended(task.getId(), now) && !update.stopped()) {
+      fail(update, task);
     }
+  }
+
+  private void fail(RollingUpdate update, Task task) {
     update.stop();
     statuses.want(task.getServiceId(), update, update.rule().failureAction() == FailureAction.ROLLBACK
         ? new StatusChange.RollBack(task) : new StatusChange.Pause(task));
@@ -376,6 +417,8 @@ public final class UpdateSupervisor {
         statuses.want(slot.serviceId(), update, new StatusChange.Complete(now));
       } else if (update.stage(slot).filter(stage -> over(stage, now)).isPresent()) {
         finish(update, slot);
+      } else {
+        failIfStalled(update, slot, now);
       }
     }
   }

@@ -36,8 +36,8 @@ import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.volume.RequestedVolume;
 import io.swarmd.model.volume.VolumeSource;
 import io.swarmd.scheduler.Standing;
-import io.swarmd.scheduler.filter.NetworkFilter.RequestedNetwork;
 import io.swarmd.scheduler.filter.Filters;
+import io.swarmd.scheduler.filter.NetworkFilter.RequestedNetwork;
 import io.swarmd.scheduler.filter.ReadyFilter;
 import io.swarmd.scheduler.host.Charge;
 import io.swarmd.scheduler.host.Host;
@@ -94,11 +94,20 @@ final class ServiceAdvice {
   }
 
   static Stream<String> onSchedule(Service service, StoreView view) {
-    boolean helped = Schedule.isOfHelper(service.getSpec().getAnnotations())
-        && view.all(Table.SERVICE).stream().anyMatch(Schedule::runsHelper);
-    return helped ? Stream.of(
-        "remove the service swarm-cronjob, as managers run schedules themselves; it starts this one until then")
-        : Schedule.warning(service.getSpec().getAnnotations()).stream();
+    Annotations own = service.getSpec().getAnnotations();
+    Optional<Service> helper = !Schedule.isOfHelper(own) ? Optional.empty()
+        : view.all(Table.SERVICE).stream().filter(Schedule::runsHelper).findFirst();
+    return helper.isEmpty() ? Schedule.warning(own).stream() : Stream.of(
+        "remove the service swarm-cronjob, as managers run schedules themselves; it starts this one until then"
+            + zoneAdvice(helper.get()));
+  }
+
+  /** A helper reads schedules in the zone of its variable TZ, and managers in UTC. */
+  private static String zoneAdvice(Service helper) {
+    return helper.getSpec().getTask().getContainer().getEnvList().stream()
+        .filter(variable -> variable.matches("TZ=[\\w/+-]{1,40}") && !variable.matches("TZ=(Etc/)?UTC")).findFirst()
+        .map(zone -> ". First put 'CRON_" + zone + " ' in front of each schedule without a zone: managers count in UTC")
+        .orElse("");
   }
 
   static Stream<String> onScaling(Service service, StoreView view) {
@@ -126,9 +135,10 @@ final class ServiceAdvice {
     if (ExecJob.of(service.getSpec()).isEmpty()) {
       return wrong;
     }
-    if (view.all(Table.SERVICE).stream().anyMatch(ExecJob::runsHelper)) {
-      return Stream.concat(wrong,
-          Stream.of("remove the service ofelia, as managers run its job-exec labels themselves; it runs them until then"));
+    Optional<Service> helper = view.all(Table.SERVICE).stream().filter(ExecJob::runsHelper).findFirst();
+    if (helper.isPresent()) {
+      return Stream.concat(wrong, Stream.of("remove the service ofelia, as managers run its job-exec labels themselves; it runs "
+          + "them until then" + zoneAdvice(helper.get())));
     }
     return mayRunOnEngines(service, view) ? Stream.concat(wrong, Stream.of(
         "keep a task on a node that runs swarmd: the commands of ofelia's labels cannot run in tasks on stock Docker Engines"))

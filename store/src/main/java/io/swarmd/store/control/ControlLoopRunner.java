@@ -134,7 +134,7 @@ public final class ControlLoopRunner implements AutoCloseable {
       outstanding += units.size();
       store.propose(term, units, loop, this::onOutcome);
       armTimer(now.plusNanos(environment.monotonicNanos() - began));
-    } catch (RuntimeException failure) {
+    } catch (RuntimeException | Error failure) {
       restart();
       timer = Optional.of(loop.schedule(RESTART_PAUSE, this::startWhenSettled));
       throw failure;

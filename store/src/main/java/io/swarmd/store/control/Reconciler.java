@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
  *       so on up to 100 ms; after a refusal in 10 s, up to 10 min. If a change asked for the key meanwhile, there is no pause.
  *   <li>{@link #settled} is called before the next look.
  *   <li>While 4,000 units are in flight there are no looks. They go on once half of these units are done.
+ *   <li>A key that keeps throwing is skipped, and tried again each minute ({@link ObjectFailures}).
  * </ol>
  *
  * @param <K> what the loop looks at, such as the id of a node; a sealed type where there are several kinds
@@ -34,6 +35,7 @@ import org.slf4j.LoggerFactory;
 public abstract class Reconciler<K> implements ControlLoop {
 
   private final Logger log = LoggerFactory.getLogger(getClass());
+  private final ObjectFailures failures = new ObjectFailures();
   private WorkQueue<K> work = new WorkQueue<>();
 
   /** Calls {@link #look} or {@link #lookAt} for each key that the change touches. */
@@ -48,7 +50,11 @@ public abstract class Reconciler<K> implements ControlLoop {
   }
 
   private <T extends Message> void created(Table<T> table, StoreView view, Instant now) {
-    view.all(table).forEach(object -> changed(new Change.Created<>(table, object), view, now));
+    view.all(table).forEach(object -> note(new Change.Created<>(table, object), view, now));
+  }
+
+  private void note(Change<?> change, StoreView after, Instant now) {
+    failures.attempt(change.id(), now, () -> changed(change, after, now));
   }
 
   /**
@@ -84,7 +90,7 @@ public abstract class Reconciler<K> implements ControlLoop {
 
   @Override
   public final List<Unit> onCommit(ChangeSet committed, Instant now) {
-    committed.changes().forEach(change -> changed(change, committed.after(), now));
+    committed.changes().forEach(change -> note(change, committed.after(), now));
     return turn(committed.after(), now);
   }
 
@@ -104,7 +110,11 @@ public abstract class Reconciler<K> implements ControlLoop {
   }
 
   private List<Unit> turn(StoreView view, Instant now) {
-    return work.turn(now, key -> reconcile(key, view, now));
+    return work.turn(now, key -> {
+      if (!failures.attempt(key, now, () -> reconcile(key, view, now))) {
+        lookAt(key, now.plus(ObjectFailures.RETRY));
+      }
+    });
   }
 
   @Override

@@ -275,7 +275,7 @@ class ControlLoopRunnerTest {
     private List<Unit> called(String what) {
       if (failOnce) {
         failOnce = false;
-        throw new IllegalStateException("broken");
+        throw new StackOverflowError("broken");
       }
       calls.add(what);
       List<Unit> units = answer;

@@ -205,6 +205,30 @@ class ReconcilerTest {
   }
 
   @Test
+  void aKeyThatThrowsAfterARestartTooIsSkippedAndTriedLater() {
+    loop.onLook = key -> {
+      if (key.equals("a")) {
+        throw new StackOverflowError();
+      }
+    };
+    assertThatThrownBy(() -> change("a", "b")).isInstanceOf(StackOverflowError.class);
+    loop.calls.clear();
+    store.start();
+    assertThat(loop.calls).containsExactly("a", "b");
+
+    loop.onLook = key -> { };
+    store.pass(ObjectFailures.RETRY);
+    assertThat(loop.calls).containsExactly("a", "b", "a");
+    assertThat(loop.nextWake()).isEmpty();
+
+    store.pass(Duration.ofMinutes(10));
+    loop.onChange = Integer::parseInt;
+    assertThatThrownBy(() -> change("a")).as("a new failure restarts the loop again").isInstanceOf(NumberFormatException.class);
+    change("a", "1");
+    assertThat(loop.calls).endsWith("1");
+  }
+
+  @Test
   void aStartForgetsWhatWasAndLooksAtEverything() {
     loop.onLook = loop::writeFor;
     change("a", "b");

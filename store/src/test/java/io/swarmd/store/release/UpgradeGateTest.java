@@ -11,10 +11,12 @@ import io.swarmd.api.NodeRole;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.Restarts;
 import io.swarmd.api.v1.Rollout;
 import io.swarmd.api.v1.ScheduledRuns;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.access.Policy;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.release.NewField;
 import io.swarmd.model.release.Release;
@@ -123,6 +125,20 @@ class UpgradeGateTest {
         "label swarmd.schedule of service nightly needs a newer swarmd on all managers: upgrade m2 (ffbda47), w2 (9dca11c) "
             + "first (if one no longer exists, remove it)");
     assertThat(store.view().all(Table.SERVICE)).isEmpty();
+  }
+
+  @Test
+  void aNewKeyOfThePolicyWaitsForAllManagers() {
+    store.commit(manager("m1", Release.CURRENT), manager("m2", Release.THIRD), Policy.EXTENSION);
+    AccessPolicy.Builder policy = AccessPolicy.newBuilder().addAdmins("erin");
+    store.commit(new Policy(policy.build()).toResource(Optional.empty()));
+    policy.getOidcBuilder().setTrustEmail(true);
+    Message trusting = new Policy(policy.build()).toResource(Optional.empty());
+
+    assertThatThrownBy(() -> store.commit(trusting)).hasMessageContainingAll("oidc.trust_email", "upgrade m2 (f56c90f");
+    store.commit(manager("m2", Release.CURRENT));
+    store.commit(trusting);
+    assertThat(refusalAsManager(Release.THIRD)).isPresent();
   }
 
   @Test

@@ -40,11 +40,12 @@ final class PolicyFile {
 
   private static final List<String> OF_FILE = List.of("admins", "operators", "viewers", "teams", "oidc", "tokens");
   private static final List<String> OF_TEAM = List.of("members", "stacks", "quota", "ports", "nodes", "allow");
-  private static final List<String> OF_QUOTA = List.of("cpus", "memory", "tasks");
+  private static final List<String> OF_QUOTA = List.of("cpus", "memory", "tasks", "store", "addresses");
   private static final List<String> OF_ALLOW =
       List.of("mounts", "networks", "secrets", "configs", "volumes", "capabilities", "sysctls", "devices");
   private static final List<String> OF_OIDC =
-      List.of("issuer", "client_id", "name_claim", "groups_claim", "scopes", "ca_certificates");
+      List.of("issuer", "client_id", "name_claim", "groups_claim", "scopes", "ca_certificates", "client_secret",
+          "device_authorization_endpoint", "trust_email");
 
   private static final Pattern PORTS = Pattern.compile("([0-9]{1,9})(?: ?[-\u2013] ?([0-9]{1,9}))?");
   private static final Pattern BARE_STAR = Pattern.compile("[\\[,:-]\\s*\\*\\s*([],#]|$)");
@@ -110,9 +111,21 @@ final class PolicyFile {
     if (!isNothing(oidc.value)) {
       policy.setOidc(OidcProvider.newBuilder().setIssuer(oidc.get("issuer").text()).setClientId(oidc.get("client_id").text())
           .setNameClaim(oidc.get("name_claim").text()).setGroupsClaim(oidc.get("groups_claim").text())
-          .addAllScopes(oidc.get("scopes").texts()).setCaCertificates(oidc.get("ca_certificates").text()));
+          .addAllScopes(oidc.get("scopes").texts()).setCaCertificates(oidc.get("ca_certificates").text())
+          .setClientSecret(oidc.get("client_secret").text()).setTrustEmail(oidc.get("trust_email").flag())
+          .setDeviceAuthorizationEndpoint(oidc.get("device_authorization_endpoint").text()));
     }
     return policy.build();
+  }
+
+  private static long size(Field field) {
+    return field.amount(text -> Sizes.parseBytes(text).filter(bytes -> bytes >= LEAST_MEMORY),
+        "a size of 1m or more, as 512m or 16G");
+  }
+
+  private static long count(Field field) {
+    return field.amount(text -> Optional.of(text).filter(digits -> digits.matches("[0-9]{1,9}")).map(Long::valueOf),
+        "a whole number above 0");
   }
 
   private Team team(Field field) {
@@ -132,10 +145,8 @@ final class PolicyFile {
     Field quota = field.get("quota").allowOnly(OF_QUOTA);
     TeamQuota limits = TeamQuota.newBuilder()
         .setNanoCpus(quota.get("cpus").amount(PolicyFile::cpus, "a number above 0, as 8 or 0.5"))
-        .setMemoryBytes(quota.get("memory").amount(text -> Sizes.parseBytes(text).filter(bytes -> bytes >= LEAST_MEMORY),
-            "a size of 1m or more, as 512m or 16G"))
-        .setTasks(quota.get("tasks").amount(text -> Optional.of(text).filter(digits -> digits.matches("[0-9]{1,9}"))
-            .map(Long::valueOf), "a whole number above 0")).build();
+        .setMemoryBytes(size(quota.get("memory"))).setTasks(count(quota.get("tasks")))
+        .setStoreBytes(size(quota.get("store"))).setAddresses(count(quota.get("addresses"))).build();
     if (!limits.equals(TeamQuota.getDefaultInstance())) {
       team.setQuota(limits);
     }
@@ -238,6 +249,13 @@ final class PolicyFile {
             : "must be a text: write it in quotes, and without a blank after a colon, as \"ou:shop\"");
       }
       return "";
+    }
+
+    boolean flag() {
+      if (!isNothing(value) && !written().matches("true|false")) {
+        error("must be true or false");
+      }
+      return written().equals("true");
     }
 
     /** A number or a text; empty for anything else. */

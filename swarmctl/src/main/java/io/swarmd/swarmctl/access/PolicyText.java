@@ -82,6 +82,12 @@ final class PolicyText {
     if (quota.getTasks() > 0) {
       limits.add("tasks: " + quota.getTasks());
     }
+    if (quota.getStoreBytes() > 0) {
+      limits.add("store: " + Amounts.typed(quota.getStoreBytes()).toUpperCase(Locale.ROOT));
+    }
+    if (quota.getAddresses() > 0) {
+      limits.add("addresses: " + quota.getAddresses());
+    }
     if (!limits.isEmpty()) {
       lines.add("    quota: {" + String.join(", ", limits) + "}");
     }
@@ -91,6 +97,11 @@ final class PolicyText {
     lines.add("oidc:");
     add("  issuer", provider.getIssuer());
     add("  client_id", provider.getClientId());
+    add("  client_secret", provider.getClientSecret());
+    add("  device_authorization_endpoint", provider.getDeviceAuthorizationEndpoint());
+    if (provider.getTrustEmail()) {
+      lines.add("  trust_email: true");
+    }
     add("  name_claim", provider.getNameClaim());
     add("  groups_claim", provider.getGroupsClaim());
     add("  scopes", provider.getScopesList());

@@ -187,6 +187,9 @@ public final class ClusterCommands {
       }
       JoinTokens tokens = ClusterLookup.of(in).getRootCa().getJoinTokens();
       String token = role.equals(WORKER) ? tokens.getWorker() : tokens.getManager();
+      if (token.isEmpty()) {
+        throw new CommandException("you may not see the join tokens: that is for admins");
+      }
       if (in.on(QUIET.name())) {
         in.out().println(token);
         return;

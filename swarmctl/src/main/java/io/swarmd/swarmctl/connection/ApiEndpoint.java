@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.UnixDomainSocketAddress;
@@ -23,6 +24,12 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -39,6 +46,7 @@ public final class ApiEndpoint {
 
   private static final String UNIX = "unix://";
   private static final int USUAL_PORT = 2376;
+  private static final int MOST_BYTES = 1 << 20;
   private static final int CONNECT_MILLIS = 10_000;
 
   /** @param socket closing it ends all reads and writes at once */
@@ -55,6 +63,7 @@ public final class ApiEndpoint {
 
   private final String host;
   private final Path certificates;
+  private final boolean isPlain;
   private SSLContext tls;
 
   /**
@@ -62,8 +71,48 @@ public final class ApiEndpoint {
    * @param certificates a directory with the files that docker has for TLS
    */
   ApiEndpoint(String host, Path certificates) {
+    this(host, certificates, false);
+  }
+
+  private ApiEndpoint(String host, Path certificates, boolean isPlain) {
     this.host = host;
     this.certificates = certificates;
+    this.isPlain = isPlain;
+  }
+
+  /** The Engine that {@code docker} reaches at this address. Any sign of TLS counts, as requests may carry a password. */
+  public static ApiEndpoint ofDocker(String typed, Function<String, String> environment) throws IOException {
+    String host = normal(typed);
+    Optional<Path> certificates = DockerContext.variable(environment, "DOCKER_CERT_PATH").map(Path::of);
+    if (certificates.isEmpty() && host.startsWith(TCP)) {
+      certificates = DockerContext.at(host, environment).map(DockerContext::certificates).filter(Files::isDirectory);
+    }
+    boolean hasTls = certificates.isPresent() || typed.startsWith("https://") || host.endsWith(":" + USUAL_PORT)
+        || Stream.of("DOCKER_TLS", "DOCKER_TLS_VERIFY").anyMatch(name -> DockerContext.variable(environment, name).isPresent());
+    return new ApiEndpoint(host, certificates.orElse(DockerContext.home(environment)), !hasTls);
+  }
+
+  /**
+   * Returns the body of the answer to a GET, whatever its status.
+   *
+   * @param headers each with its line end
+   * @throws SocketTimeoutException if the answer takes longer than the limit
+   */
+  public String get(String path, String headers, Duration limit) throws IOException {
+    Connection connection = open();
+    CompletableFuture<Void> done = new CompletableFuture<Void>().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
+    var _ = done.whenComplete((_, _) -> connection.close());
+    try {
+      String server = host.startsWith(TCP) ? host.substring(TCP.length()) : "docker";
+      connection.out().write(
+          ("GET " + path + " HTTP/1.0\r\nHost: " + server + "\r\n" + headers + "\r\n").getBytes(StandardCharsets.UTF_8));
+      String answer = new String(connection.in().readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
+      return answer.contains("\r\n\r\n") ? answer.substring(answer.indexOf("\r\n\r\n")) : "";
+    } catch (IOException failed) {
+      throw done.isDone() ? new SocketTimeoutException() : failed;
+    } finally {
+      done.complete(null);
+    }
   }
 
   /** Returns {@code unix:///PATH} or {@code tcp://HOST:PORT}. The scheme tcp and its port may be left out. */
@@ -110,9 +159,9 @@ public final class ApiEndpoint {
   }
 
   Connection open() throws IOException {
-    SSLContext context = host.startsWith(UNIX) ? null : tls();
+    SSLContext context = host.startsWith(UNIX) || isPlain ? null : tls();
     try {
-      return context == null ? openUnix() : openTls(context);
+      return host.startsWith(UNIX) ? openUnix() : openTcp(context);
     } catch (IOException failed) {
       throw new IOException("cannot connect to " + host + ": "
           + (failed instanceof UnknownHostException ? "the host is not known" : ProviderClient.reason(failed))
@@ -125,13 +174,17 @@ public final class ApiEndpoint {
     return new Connection(new BufferedInputStream(Channels.newInputStream(socket)), Channels.newOutputStream(socket), socket);
   }
 
-  private Connection openTls(SSLContext context) throws IOException {
+  /** @param context null without TLS */
+  private Connection openTcp(SSLContext context) throws IOException {
     URI address = URI.create(host);
     Socket plain = new Socket();
     try {
       plain.connect(new InetSocketAddress(address.getHost(), address.getPort()), CONNECT_MILLIS);
       plain.setTcpNoDelay(true);
       plain.setKeepAlive(true);
+      if (context == null) {
+        return new Connection(new BufferedInputStream(plain.getInputStream()), plain.getOutputStream(), plain);
+      }
       plain.setSoTimeout(CONNECT_MILLIS);
       SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(plain, address.getHost(), address.getPort(), true);
       SSLParameters parameters = socket.getSSLParameters();

@@ -6,22 +6,15 @@ import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
 import io.swarmd.api.Platform;
 import io.swarmd.swarmctl.command.Invocation;
-import java.io.ByteArrayOutputStream;
+import io.swarmd.swarmctl.connection.ApiEndpoint;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
+import java.net.ConnectException;
 import java.net.SocketTimeoutException;
-import java.net.URI;
-import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
-import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Finds out what registries have under the names of images now. The Engine asks them, the one that {@code docker} would use. */
 public final class RegistryImages {
@@ -29,7 +22,6 @@ public final class RegistryImages {
   private static final String USUAL_ENGINE = "unix:///var/run/docker.sock";
   /** Engines themselves give up on a silent registry after half a minute. */
   private static final Duration PATIENCE = Duration.ofSeconds(40);
-  private static final int PIECE = 1 << 16;
 
   /** @param platforms that the image was made for */
   public record RegistryImage(String digest, List<Platform> platforms) {}
@@ -45,8 +37,10 @@ public final class RegistryImages {
   }
 
   private final String engine;
+  private final Function<String, String> environment;
 
   public RegistryImages(Invocation in) {
+    environment = name -> in.variable(name).orElse(null);
     engine = in.variable("DOCKER_HOST").filter(host -> !host.isEmpty())
         .or(() -> DockerProgram.find(in).flatMap(docker ->
             docker.ask("context", "inspect", "--format", "{{.Endpoints.docker.Host}}")).filter(host -> !host.isEmpty()))
@@ -62,59 +56,27 @@ public final class RegistryImages {
     if (!image.matches("[\\w./:@-]+")) {
       throw new UnknownImageException("an image cannot have this name");
     }
-    Optional<SocketAddress> address = address(engine);
-    if (address.isEmpty()) {
-      throw new UnknownImageException("swarmctl does not reach the Engine at " + engine + ": use unix:// or tcp:// without TLS");
+    if (!engine.matches("(unix|tcp|https)://.*")) {
+      throw new UnknownImageException("swarmctl does not reach the Engine at " + engine + ": use unix:// or tcp://");
     }
-    String request = "GET /v1.30/distribution/" + image + "/json HTTP/1.0\r\nHost: docker\r\nConnection: close\r\n"
-        + login.map(text -> "X-Registry-Auth: " + text + "\r\n").orElse("") + "\r\n";
-    try (SocketChannel channel = SocketChannel.open(address.get())) {
-      return Optional.of(read(exchange(channel, request)));
+    try {
+      // Without a version, as Engines refuse those that are too old for them.
+      return Optional.of(read(ApiEndpoint.ofDocker(engine, environment).get("/distribution/" + image + "/json",
+          login.map(text -> "X-Registry-Auth: " + text + "\r\n").orElse(""), PATIENCE)));
     } catch (SocketTimeoutException silent) {
       throw new UnknownImageException("the Engine does not answer");
-    } catch (IOException absent) {
-      return Optional.empty();
-    }
-  }
-
-  private static Optional<SocketAddress> address(String engine) {
-    if (engine.startsWith("unix://")) {
-      return Optional.of(UnixDomainSocketAddress.of(engine.substring("unix://".length())));
-    }
-    URI uri = URI.create(engine);
-    return "tcp".equals(uri.getScheme()) && uri.getHost() != null && uri.getPort() > 0
-        ? Optional.of(new InetSocketAddress(uri.getHost(), uri.getPort())) : Optional.empty();
-  }
-
-  private static String exchange(SocketChannel channel, String request) throws IOException {
-    ByteBuffer question = StandardCharsets.UTF_8.encode(request);
-    while (question.hasRemaining()) {
-      channel.write(question);
-    }
-    channel.configureBlocking(false);
-    ByteArrayOutputStream answer = new ByteArrayOutputStream();
-    ByteBuffer piece = ByteBuffer.allocate(PIECE);
-    try (Selector selector = Selector.open()) {
-      channel.register(selector, SelectionKey.OP_READ);
-      while (true) {
-        if (selector.select(PATIENCE.toMillis()) == 0) {
-          throw new SocketTimeoutException();
-        }
-        selector.selectedKeys().clear();
-        if (channel.read(piece) < 0) {
-          return answer.toString(StandardCharsets.UTF_8);
-        }
-        answer.write(piece.array(), 0, piece.position());
-        piece.clear();
+    } catch (IOException failed) {
+      if (engine.startsWith("unix://") || failed.getCause() instanceof ConnectException) {
+        return Optional.empty();
       }
+      throw new UnknownImageException(failed.getMessage());
     }
   }
 
-  private static RegistryImage read(String answer) throws UnknownImageException {
-    int body = answer.indexOf("\r\n\r\n");
+  private static RegistryImage read(String body) throws UnknownImageException {
     Struct.Builder json = Struct.newBuilder();
     try {
-      JsonFormat.parser().merge(body < 0 ? "{}" : answer.substring(body), json);
+      JsonFormat.parser().merge(body.isBlank() ? "{}" : body, json);
     } catch (InvalidProtocolBufferException malformed) {
       throw new UnknownImageException("the Engine's answer cannot be read");
     }

@@ -3,6 +3,7 @@ package io.swarmd.swarmctl.login;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
+import io.swarmd.api.v1.IssueUserCertificateRequest;
 import io.swarmd.api.v1.LoginProvider;
 import io.swarmd.model.digest.Sha256;
 import io.swarmd.proto.ProviderClient;
@@ -40,9 +41,11 @@ final class DeviceFlow {
     this.verifier = Base64.getUrlEncoder().withoutPadding().encodeToString(random);
   }
 
-  static String idToken(Invocation in, LoginProvider provider) throws IOException {
+  /** Returns a request with the tokens. */
+  static IssueUserCertificateRequest.Builder tokens(Invocation in, LoginProvider provider) throws IOException {
     if (provider.getDeviceAuthorizationEndpoint().isEmpty() || provider.getTokenEndpoint().isEmpty()) {
-      throw new CommandException("the provider " + provider.getIssuer() + " does not offer the device flow");
+      throw new CommandException("the provider " + provider.getIssuer() + " does not offer the device flow: if it has one, "
+          + "name its address in the policy, as oidc.device_authorization_endpoint");
     }
     try (ProviderClient client = new ProviderClient(provider.getCaCertificates())) {
       DeviceFlow flow = new DeviceFlow(in, provider, client);
@@ -51,21 +54,22 @@ final class DeviceFlow {
   }
 
   private Struct start() throws IOException {
-    Struct code = post(provider.getDeviceAuthorizationEndpoint(), Map.of("client_id", provider.getClientId(),
-        "scope", String.join(" ", provider.getScopesList()), "code_challenge", Sha256.base64Url(verifier),
-        "code_challenge_method", "S256"));
+    Struct code = post(provider.getDeviceAuthorizationEndpoint(), Map.of("scope", String.join(" ", provider.getScopesList()),
+        "code_challenge", Sha256.base64Url(verifier), "code_challenge_method", "S256"));
     if (text(code, "device_code").isEmpty()) {
       throw refusal(code);
     }
     String whole = text(code, "verification_uri_complete");
-    String advice = "Open " + (whole.isEmpty() ? text(code, "verification_uri") : whole) + " in a browser, and "
+    // Google has its own name for it.
+    String page = text(code, code.containsFields("verification_uri") ? "verification_uri" : "verification_url");
+    String advice = "Open " + (whole.isEmpty() ? page : whole) + " in a browser, and "
         + (whole.isEmpty() ? "enter" : "confirm") + " the code " + text(code, "user_code");
     in.err().println(advice.replaceAll("[\\p{Cc}\\p{Cf}]", " ")); // the provider must not control the terminal
     in.err().flush();
     return code;
   }
 
-  private String await(Struct code) throws IOException {
+  private IssueUserCertificateRequest.Builder await(Struct code) throws IOException {
     Duration interval = seconds(code, "interval", USUAL_INTERVAL);
     long end = in.nanos() + seconds(code, "expires_in", USUAL_VALIDITY).toNanos();
     int failures = 0;
@@ -73,7 +77,7 @@ final class DeviceFlow {
       in.sleep(interval);
       try {
         Struct answer = post(provider.getTokenEndpoint(), Map.of("grant_type", "urn:ietf:params:oauth:grant-type:device_code",
-            "device_code", text(code, "device_code"), "client_id", provider.getClientId(), "code_verifier", verifier));
+            "device_code", text(code, "device_code"), "code_verifier", verifier));
         failures = 0;
         switch (text(answer, "error")) {
           case "" -> {
@@ -81,7 +85,8 @@ final class DeviceFlow {
               throw new CommandException("the provider gave no ID token: the client " + provider.getClientId()
                   + " needs the scope openid there");
             }
-            return text(answer, "id_token");
+            return IssueUserCertificateRequest.newBuilder().setIdToken(text(answer, "id_token"))
+                .setAccessToken(text(answer, "access_token"));
           }
           case "authorization_pending" -> { }
           case "slow_down" -> interval = interval.plus(USUAL_INTERVAL);
@@ -104,13 +109,13 @@ final class DeviceFlow {
     return new CommandException((switch (error) {
       case "access_denied", "authorization_declined" -> "the login was denied at the provider";
       case "invalid_client", "unauthorized_client" -> "the provider does not accept the client " + provider.getClientId()
-          + ": it must be a public client that may use the device flow";
+          + ": it must be allowed the device flow, and be a public client or have oidc.client_secret in the policy";
       default -> "the provider refuses the login: " + (error.isEmpty() ? "it gave no reason" : ProviderClient.shown(error));
     }) + (detail.isEmpty() ? "" : " (" + ProviderClient.shown(detail) + ")"));
   }
 
   private Struct post(String url, Map<String, String> form) throws IOException {
-    ProviderClient.Answer answer = client.post(url, form);
+    ProviderClient.Answer answer = client.post(url, ProviderClient.asClient(provider, form));
     try {
       Struct json = DockerContext.parse(answer.body());
       if (answer.status() == 200 || (answer.status() < 500 && json.containsFields("error"))) {

@@ -103,10 +103,10 @@ public final class LoginCommands {
     String authorities = in.given(AUTHORITY.name()) ? ApiEndpoint.readCertificates(Path.of(in.text(AUTHORITY.name())))
         : Files.exists(kept) ? ApiEndpoint.readCertificates(kept) : "";
     LoginProvider provider = ask(host, authorities, "", LoginProvider.newBuilder()).build();
-    String token = DeviceFlow.idToken(in, provider);
+    IssueUserCertificateRequest.Builder request = DeviceFlow.tokens(in, provider);
     ClientKeys.NewKey key = ClientKeys.create();
     IssueUserCertificateResponse issued = ask(host, authorities,
-        JsonFormat.printer().print(IssueUserCertificateRequest.newBuilder().setIdToken(token).setCsr(key.request())),
+        JsonFormat.printer().print(request.setCsr(key.request())),
         IssueUserCertificateResponse.newBuilder()).build();
     context.save(host, issued.getUser().getName(), Map.of(ApiEndpoint.AUTHORITIES, authorities, ApiEndpoint.KEY, key.key(),
         ApiEndpoint.CERTIFICATE, issued.getCertificate()));
@@ -119,7 +119,7 @@ public final class LoginCommands {
   private static <B extends Message.Builder> B ask(String host, String authorities, String body, B answer) throws IOException {
     String server = host.substring(ApiEndpoint.TCP.length());
     String url = "https://" + server + PATH;
-    try (ProviderClient client = new ProviderClient(authorities)) {
+    try (ProviderClient client = ProviderClient.forManager(authorities)) {
       ProviderClient.Answer got = body.isEmpty() ? client.get(url) : client.post(url, "application/json", body);
       if (got.status() != 200) {
         String message = DockerContext.text(DockerContext.parse(got.body()), "message");

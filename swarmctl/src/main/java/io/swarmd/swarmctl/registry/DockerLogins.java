@@ -6,16 +6,13 @@ import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
 import io.swarmd.model.text.PastedText;
 import io.swarmd.model.text.SavedText;
+import io.swarmd.proto.CredentialHelper;
 import io.swarmd.swarmctl.command.CommandException;
-import java.io.File;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +25,8 @@ import java.util.function.Function;
 public final class DockerLogins {
 
   private static final String VARIABLE = "DOCKER_AUTH_CONFIG";
+  /** A helper may ask the user for a password. */
+  private static final int HELPER_SECONDS = 300;
 
   private final StoredLogins given;
   private final StoredLogins stored;
@@ -72,10 +71,35 @@ public final class DockerLogins {
     return given.find(registry).or(() -> kept(registry)).map(DockerLogins::encode);
   }
 
-  private Optional<Struct> kept(Registry registry) {
+  /** Whether the login comes from a credential helper. */
+  public boolean isOfHelper(Registry registry) {
+    return given.find(registry).isEmpty() && !helper(registry).isEmpty();
+  }
+
+  private String helper(Registry registry) {
     String own = Json.text(Json.object(stored.configuration(), "credHelpers"), registry.key());
-    String program = own.isEmpty() ? Json.text(stored.configuration(), "credsStore") : own;
-    return program.isEmpty() ? stored.find(registry) : new CredentialProgram(program, environment).ask(registry);
+    return own.isEmpty() ? Json.text(stored.configuration(), "credsStore") : own;
+  }
+
+  private Optional<Struct> kept(Registry registry) {
+    if (helper(registry).isEmpty()) {
+      return stored.find(registry);
+    }
+    CredentialHelper program = new CredentialHelper(helper(registry), HELPER_SECONDS);
+    try {
+      Optional<String> answer = program.ask(registry.key(), environment.apply("PATH").orElse(""), Map.of());
+      return answer.isEmpty() ? Optional.empty() : Optional.of(ofHelper(registry, Json.parse(answer.get())));
+    } catch (InvalidProtocolBufferException _) {
+      throw new CommandException(program.unreadable().getMessage());
+    } catch (IOException unanswered) {
+      throw new CommandException(unanswered.getMessage());
+    }
+  }
+
+  private static Struct ofHelper(Registry registry, Struct answer) {
+    String user = Json.text(answer, "Username");
+    String secret = Json.text(answer, "Secret");
+    return user.equals(CredentialHelper.TOKEN) ? Json.withToken(registry, secret) : Json.withPassword(registry, user, secret);
   }
 
   private static String encode(Struct login) {
@@ -129,50 +153,6 @@ public final class DockerLogins {
 
     private CommandException unreadable() {
       return new CommandException("a login in " + source + " cannot be read: see 'docker login'");
-    }
-  }
-
-  /**
-   * A credential helper of the docker CLI: {@code docker-credential-NAME get} reads a registry from standard input and prints a
-   * JSON object, or fails when it has no login.
-   */
-  private record CredentialProgram(String name, Function<String, Optional<String>> environment) {
-
-    /** The user name for which the secret is a token instead of a password. */
-    private static final String TOKEN = "<token>";
-
-    Optional<Struct> ask(Registry registry) {
-      try {
-        Process process = new ProcessBuilder(find().toString(), "get").redirectError(Redirect.DISCARD).start();
-        try (OutputStream input = process.getOutputStream()) {
-          input.write(registry.key().getBytes(StandardCharsets.UTF_8));
-        }
-        String answer = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return process.waitFor() == 0 ? Optional.of(login(registry, Json.parse(answer))) : Optional.empty();
-      } catch (IOException unanswered) {
-        throw new CommandException(program() + ", which keeps the docker CLI's logins, does not answer as it should");
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-        throw new CommandException("interrupted");
-      }
-    }
-
-    private String program() {
-      return "docker-credential-" + name;
-    }
-
-    private Path find() {
-      return Arrays.stream(environment.apply("PATH").orElse("").split(File.pathSeparator))
-          .map(directory -> Path.of(directory, program())).filter(Files::isExecutable).findFirst()
-          .orElseThrow(() -> new CommandException(
-              program() + ", which keeps the docker CLI's logins, is not on the PATH"));
-    }
-
-    private static Struct login(Registry registry, Struct answer) {
-      String user = Json.text(answer, "Username");
-      String secret = Json.text(answer, "Secret");
-      return user.equals(TOKEN) ? Json.withToken(registry, secret)
-          : Json.withPassword(registry, user, secret);
     }
   }
 

@@ -125,7 +125,13 @@ public final class RegistryCommands {
     if (in.on(PASSWORD.name())) {
       throw new UsageException("Must provide --username with --password-stdin");
     }
-    return DockerLogins.of(in::variable).find(Registry.of(registry + "/image"))
+    DockerLogins logins = DockerLogins.of(in::variable);
+    Optional<String> found = logins.find(Registry.of(registry + "/image"));
+    if (found.isPresent() && logins.isOfHelper(Registry.of(registry + "/image"))) {
+      in.err().println("Warning: this login comes from a credential helper and may expire: those of ECR do after 12 hours, "
+          + "Google's after one. Renew it, or set the helper up on the nodes");
+    }
+    return found
         .map(login -> new String(Base64.getUrlDecoder().decode(login), StandardCharsets.UTF_8))
         .orElseThrow(() -> new CommandException("the docker command line has no login for " + registry
             + ": run 'docker login' first, or use " + USER.name() + " and " + PASSWORD.name()));

@@ -1,6 +1,7 @@
 package io.swarmd.swarmctl.stack;
 
 import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Config;
 import io.swarmd.api.ConfigSpec;
@@ -32,7 +33,10 @@ import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.VolumeSpec;
 import io.swarmd.api.v1.CountSource;
+import io.swarmd.api.v1.GetRightsRequest;
+import io.swarmd.api.v1.GetRightsResponse;
 import io.swarmd.api.v1.TestDeploymentRequest;
+import io.swarmd.api.v1.TestedObject;
 import io.swarmd.compose.file.FileAccess;
 import io.swarmd.compose.problem.ComposeException;
 import io.swarmd.compose.problem.Problem;
@@ -115,6 +119,25 @@ final class StackDeployment {
     return specs.build();
   }
 
+  /** A member's deploy would stop at its first refusal, with half of the stack made. */
+  private void refuseForbidden() {
+    List<TestedObject> tested;
+    try {
+      GetRightsResponse rights = in.access().getRights(GetRightsRequest.getDefaultInstance());
+      tested = rights.getAdmin() || rights.getTeamsCount() == 0 ? List.of()
+          : in.access().testDeployment(specs(in, project)).getObjectsList();
+    } catch (StatusRuntimeException unanswered) {
+      // The managers of earlier releases, or a stack too large for a test. The deploy itself is checked all the same.
+      return;
+    }
+    // Other refusals may depend on what the deploy removes first.
+    List<String> refusals = tested.stream().filter(object -> object.getRefusal().contains(" may not "))
+        .map(object -> object.getKind() + " " + object.getName() + ": " + object.getRefusal()).toList();
+    if (!refusals.isEmpty()) {
+      throw new CommandException(String.join("\n", refusals) + "\nNothing was changed.");
+    }
+  }
+
   private List<VolumeSpec> clusterVolumes() {
     return project.volumes().entrySet().stream().filter(volume -> ClusterVolume.is(volume.getValue()))
         .map(volume -> new ClusterVolume(project, volume.getKey(), volume.getValue(), problems).spec()).toList();
@@ -138,6 +161,7 @@ final class StackDeployment {
     learn();
     checkExternal(wanted);
     refuseProblems();
+    refuseForbidden();
     warnOfBridges();
     warnOfLocalPaths();
     ServiceImages images = new ServiceImages(in, project);

@@ -15,6 +15,7 @@ import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.Volume;
+import io.swarmd.api.v1.PortRange;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.history.SpecDifference;
 import io.swarmd.model.visibility.VisibleFields;
@@ -113,6 +114,8 @@ final class Differences {
             ? new Value(value, Optional.of(plain(value)), field.getJavaType() == JavaType.STRING || field.isRepeated() ? ""
                 : plain(field.getDefaultValue()))
             : new Value(value, Optional.empty(), ""));
+      } else if (field.isRepeated() && field.getMessageType() == PortRange.getDescriptor()) {
+        fields.put(name, new Value(value, Optional.of(plain(value)), ""));
       } else if (field.isRepeated()) {
         List<?> parts = (List<?>) value;
         for (int i = 0; i < parts.size(); i++) {
@@ -155,6 +158,7 @@ final class Differences {
     return switch (value) {
       case List<?> list -> list.stream().map(Differences::plain).collect(Collectors.joining(", "));
       case EnumValueDescriptor constant -> constant.getName().toLowerCase(Locale.ROOT);
+      case PortRange ports -> ports.getFirst() + (ports.getFirst() == ports.getLast() ? "" : "-" + ports.getLast());
       default -> value.toString();
     };
   }

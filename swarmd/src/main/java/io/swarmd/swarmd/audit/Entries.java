@@ -5,9 +5,11 @@ import static io.swarmd.proto.AuditReporter.cut;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
 import io.swarmd.api.Cluster;
+import io.swarmd.api.Config;
 import io.swarmd.api.Extension;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
+import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.AuditEvent;
 import io.swarmd.api.v1.LoginGrpc;
@@ -130,7 +132,19 @@ final class Entries {
       addChanges(line, Differences.between(before.isPresent() ? before.get() : table.defaultInstance(), object,
           transaction.after()).stream().filter(field -> before.isPresent() || !field.field().equals("name")).toList());
     }
+    if (before.isPresent() && line.get("call").startsWith("Update") && hasSameSpec(before.get(), object)) {
+      line.with("detail", "no change of the spec");
+    }
     return line;
+  }
+
+  private static boolean hasSameSpec(Message before, Message after) {
+    return switch (after) {
+      case Service service -> service.getSpec().equals(((Service) before).getSpec());
+      case Secret secret -> secret.getSpec().equals(((Secret) before).getSpec());
+      case Config config -> config.getSpec().equals(((Config) before).getSpec());
+      default -> false;
+    };
   }
 
   /** New data for a secret or config is stored as a new object, which takes the name of the old one. */

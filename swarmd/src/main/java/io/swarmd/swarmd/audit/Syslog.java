@@ -23,8 +23,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
+import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +47,8 @@ final class Syslog implements AutoCloseable {
   static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
 
   private static final Logger log = LoggerFactory.getLogger(Syslog.class);
+  private static final DateTimeFormatter LOCAL_TIME =
+      DateTimeFormatter.ofPattern("MMM ppd HH:mm:ss", Locale.ENGLISH).withZone(ZoneId.systemDefault());
   private static final int LONGEST_DATAGRAM = 65_000;
   private static final int CONNECT_MILLIS = 5_000;
   /** The facility "log audit", with the severities informational and warning. */
@@ -116,9 +121,11 @@ final class Syslog implements AutoCloseable {
 
   private Message message(Line line) {
     String sender = address.sender().matches("[!-~]{1,255}") ? address.sender() : "-";
-    return new Message(("<" + (line.isGap() || line.get("action").equals(Line.REFUSED) ? WARNING : INFO) + ">1 "
-        + line.at().truncatedTo(ChronoUnit.MICROS) + " " + sender + " swarmd - audit - " + line.json()).getBytes(UTF_8),
-        line.version(), environment.now());
+    // Local daemons expect what the C library writes, and take the header of RFC 5424 for text.
+    String header = address.scheme().equals("unix") ? LOCAL_TIME.format(line.at()) + " swarmd: "
+        : "1 " + line.at().truncatedTo(ChronoUnit.MICROS) + " " + sender + " swarmd - audit - ";
+    int priority = line.isGap() || line.get("action").equals(Line.REFUSED) ? WARNING : INFO;
+    return new Message(("<" + priority + ">" + header + line.json()).getBytes(UTF_8), line.version(), environment.now());
   }
 
   private void add(Message message) {

@@ -114,10 +114,14 @@ class AuditLogTest {
   }
 
   private void change(Consumer<Transaction> writes) {
+    change(BY_ALICE, writes);
+  }
+
+  private void change(AuditEvent by, Consumer<Transaction> writes) {
     var done = stores[0].update(AuditNote.signed(tx -> {
       writes.accept(tx);
       return true;
-    }, () -> BY_ALICE));
+    }, () -> by));
     settle();
     assertThat(done).isCompletedWithValue(true);
   }
@@ -218,6 +222,20 @@ class AuditLogTest {
 
     assertThat(texts(2)).containsExactly("create policy  admins erin; team shop members alice; team shop name shop; "
         + "team shop stacks shop; token ci name ci; token ci sha256 added", "remove policy");
+  }
+
+  @Test
+  void anUpdateWithoutAChangeSaysSoAndPortsAreRanges() throws IOException {
+    applyPolicy();
+    deploy("shop_web", "web:1");
+    change(BY_ALICE.toBuilder().setCall("UpdateService").build(),
+        tx -> put(tx, Table.SERVICE, tx.get(Table.SERVICE, "id-shop_web").orElseThrow()));
+    assertThat(texts(0).getLast()).contains("shop_web", "no change of the spec");
+
+    AccessPolicy.Builder policy = POLICY.message().toBuilder();
+    policy.getTeamsBuilder(0).addPortsBuilder().setFirst(8100).setLast(8199);
+    change(tx -> put(tx, Table.RESOURCE, new Policy(policy.build()).toResource(Optional.empty())));
+    assertThat(texts(0).getLast()).contains("team shop ports", "8100-8199").doesNotContain("first");
   }
 
   @Test

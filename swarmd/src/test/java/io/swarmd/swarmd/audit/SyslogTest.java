@@ -23,8 +23,10 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -140,7 +142,8 @@ class SyslogTest {
     try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       server.bind(UnixDomainSocketAddress.of(socket));
       environment.runFor(Syslog.RETRY.plusSeconds(1));
-      byte[] expected = (MESSAGE + "\n").getBytes(UTF_8);
+      String time = String.format(Locale.ENGLISH, "%tb %<2te %<tT", LINE.at().atZone(ZoneId.systemDefault()));
+      byte[] expected = ("<110>" + time + " swarmd: " + LINE.json() + "\n").getBytes(UTF_8);
       try (SocketChannel client = server.accept()) {
         assertThat(Channels.newInputStream(client).readNBytes(expected.length)).isEqualTo(expected);
       }

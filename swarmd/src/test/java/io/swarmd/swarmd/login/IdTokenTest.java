@@ -127,9 +127,8 @@ class IdTokenTest {
     String[] good = fake.token(fake.claims()).split("\\.", -1);
     assertRefused(good[0] + "." + with("email", "erin@example.org").split("\\.", -1)[1] + "." + good[2], "is not signed by");
     assertRefused(good[0] + "." + good[1] + "." + "A".repeat(86), "is not signed by");
-    for (String algorithm : List.of("none", "HS256")) {
-      assertRefused(FakeProvider.part(Map.of("alg", algorithm)) + "." + good[1] + ".", "is not signed with");
-    }
+    assertRefused(FakeProvider.part(Map.of("alg", "none")) + "." + good[1] + ".", "is not a signed");
+    assertRefused(FakeProvider.part(Map.of("alg", "HS256")) + "." + good[1] + "." + good[2], "is not signed with");
     for (String text : List.of("", "..", "a.b.c", "e30.e30", "x".repeat(70_000))) {
       assertRefused(text, "is ");
     }
@@ -163,5 +162,28 @@ class IdTokenTest {
     fake.answer(DISCOVERY, "{\"issuer\": \"%s\", \"jwks_uri\": \"ftp://127.0.0.1/keys\"}".formatted(fake.issuer()));
     assertUnusable("is not an https URL");
     assertThatThrownBy(() -> ProviderClient.address("http://example.org")).hasMessageContaining("not an https");
+  }
+
+  @Test
+  void userInfoAddsClaimsOfTheSameUserOnly() {
+    fake.speak(FakeProvider.Dialect.OKTA);
+    String token = fake.token(fake.claims());
+    assertRefused(token, "has the email address alice@example.org, which the provider has not verified: set oidc.trust_email");
+    assertThat(provider.check(token, "", fake.accessToken()).getUser().getGroupsList()).containsExactly("oidc:shop-devs");
+    assertThatThrownBy(() -> provider.check(with("email", "erin@example.org"), "", fake.accessToken()))
+        .hasMessageContaining("has not verified");
+    assertThatThrownBy(() -> provider.check(with("email_verified", false), "", fake.accessToken()))
+        .hasMessageContaining("has not verified");
+
+    fake.user("erin@example.org", "admins");
+    assertThatThrownBy(() -> provider.check(token, "", fake.accessToken())).hasMessageContaining("is for another user");
+  }
+
+  @Test
+  void groupsThatTheProviderLeftOutAreNamed() {
+    fake.speak(FakeProvider.Dialect.ENTRA);
+    assertThat(provider.check(with("_claim_names", Map.of("groups", "src1")), "", fake.accessToken()).getMissingGroups())
+        .contains("left the groups out", "app roles");
+    assertThat(provider.check(fake.token(fake.claims()), "", "wrong").getMissingGroups()).contains("/userinfo answers with");
   }
 }

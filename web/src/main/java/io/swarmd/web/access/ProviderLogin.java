@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.CheckIdTokenRequest;
+import io.swarmd.api.v1.CheckIdTokenResponse;
 import io.swarmd.api.v1.GetLoginProviderRequest;
 import io.swarmd.api.v1.LoginGrpc;
 import io.swarmd.api.v1.LoginProvider;
@@ -112,7 +113,7 @@ final class ProviderLogin {
   }
 
   private LoginGrpc.LoginBlockingStub leader() {
-    return LoginGrpc.newBlockingStub(own.channel().get()).withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS);
+    return LoginGrpc.newBlockingStub(own.channel().get()).withDeadlineAfter(ProviderClient.LEADER_TIMEOUT);
   }
 
   private LoginProvider endpoints(OidcProvider settings) {
@@ -159,18 +160,18 @@ final class ProviderLogin {
     if (call.body().hasNonNull("error")) {
       throw refuse(stranger, 401, "the provider refuses the login: " + error(call.body()));
     }
-    User user;
+    CheckIdTokenResponse checked;
     try {
-      String token = redeem(endpoints(settings), call.body().path("code").asText(), redirect, attempt, stranger);
-      user = leader().checkIdToken(CheckIdTokenRequest.newBuilder().setIdToken(token).setNonce(attempt.nonce).build()).getUser()
-          .toBuilder().setAddress(call.client()).build();
+      CheckIdTokenRequest tokens = redeem(endpoints(settings), call.body().path("code").asText(), redirect, attempt, stranger);
+      checked = leader().checkIdToken(tokens);
     } catch (StatusRuntimeException refused) {
       throw refused.getStatus().getCode() != Status.Code.UNAUTHENTICATED ? refused
           : refuse(stranger, 401, String.valueOf(refused.getStatus().getDescription()));
     }
+    User user = checked.getUser().toBuilder().setAddress(call.client()).build();
     Visit visit = new Visit(user, Optional.of(policy));
     if (!visit.rights().isKnown()) {
-      throw refuse(user, 403, visit.refusal());
+      throw refuse(user, 403, visit.refusal() + (checked.getMissingGroups().isEmpty() ? "" : ": " + checked.getMissingGroups()));
     }
     UserSessions sessions = visits.sessions();
     sessions.end(sessions.ticket(call));
@@ -180,19 +181,20 @@ final class ProviderLogin {
         bytes(JsonNodeFactory.instance.objectNode().put(UserSessions.KEY, ticket[1]) + "\n"));
   }
 
-  /** Exchanges the code for an ID token. */
-  private String redeem(LoginProvider provider, String code, String redirect, Attempt attempt, User stranger) {
+  /** Exchanges the code for tokens. */
+  private CheckIdTokenRequest redeem(LoginProvider provider, String code, String redirect, Attempt attempt, User stranger) {
     try (ProviderClient client = new ProviderClient(provider.getCaCertificates())) {
-      JsonNode answer = JSON.readTree(client.post(provider.getTokenEndpoint(), Map.of("grant_type", "authorization_code",
-          "code", code, "redirect_uri", redirect, "client_id", provider.getClientId(),
-          "code_verifier", attempt.verifier)).body());
+      JsonNode answer = JSON.readTree(client.post(provider.getTokenEndpoint(), ProviderClient.asClient(provider, Map.of(
+          "grant_type", "authorization_code", "code", code, "redirect_uri", redirect,
+          "code_verifier", attempt.verifier))).body());
       if (answer.hasNonNull("error")) {
         throw refuse(stranger, 401, "the provider refuses the login: " + error(answer));
       }
       if (!answer.path("id_token").isTextual()) {
         throw new Failure(502, "the provider's answer has no id_token");
       }
-      return answer.path("id_token").asText();
+      return CheckIdTokenRequest.newBuilder().setIdToken(answer.path("id_token").asText()).setNonce(attempt.nonce)
+          .setAccessToken(answer.path("access_token").asText("")).build();
     } catch (JsonProcessingException malformed) {
       throw new Failure(502, "the provider's token_endpoint does not answer with JSON");
     } catch (IOException unreached) {

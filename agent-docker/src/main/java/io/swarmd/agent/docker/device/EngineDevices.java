@@ -75,7 +75,10 @@ public final class EngineDevices {
     } else {
       cdi = Optional.of(isLocal ? inFolders(info, podman) : List.<String>of()).filter(names -> isSure || !names.isEmpty());
     }
-    List<Gpu> gpus = gpus(cdi.orElse(List.of()), files, !podman.isEmpty());
+    // NVIDIA's hook makes the files of a GPU when a container asks for it.
+    List<String> ofGpus = !isLocal ? files : Stream.concat(DeviceFiles.withoutOtherGraphics(files, dev.getParent()).stream(),
+        DeviceFiles.ofNvidiaDriver(dev.getParent()).stream()).distinct().toList();
+    List<Gpu> gpus = gpus(cdi.orElse(List.of()), ofGpus, !podman.isEmpty());
     // An Engine's own label is for GPUs that are not found here. The Engine then chooses them itself.
     String said = node.getEngine().getLabelsOrDefault(SettingNeed.GPUS, Integer.toString(gpus.size()));
     found = new NodeDevices(Optional.of(files).filter(_ -> isSure), cdi, isOff,

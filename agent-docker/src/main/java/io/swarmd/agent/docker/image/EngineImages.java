@@ -95,7 +95,10 @@ final class EngineImages {
 
   /** An image that was only given the name of another repository is not known there. An id or a digest is no name. */
   boolean isFromRegistry(String reference, JsonNode image) {
-    return registryNames(image).stream().anyMatch(name ->
+    // The containerd image store has a digest for each name. From API 1.53 on it says whether it built or pulled the image.
+    JsonNode origin = image.path("Identity");
+    boolean isOnlyBuilt = !origin.path("Build").isEmpty() && origin.path("Pull").isEmpty();
+    return !isOnlyBuilt && registryNames(image).stream().anyMatch(name ->
         reference.startsWith("sha256:") || ImageName.of(name).isOfRepository(ImageName.of(reference)));
   }
 
@@ -123,9 +126,24 @@ final class EngineImages {
 
   /** Whether the Engine can save the image. The containerd image store may lack layers even of images that run. */
   boolean isComplete(JsonNode image) {
-    JsonNode platforms = engine.json("/images/" + id(image) + "/json?manifests=1").path("Manifests");
-    return platforms.isEmpty() || StreamSupport.stream(platforms.spliterator(), false)
-        .anyMatch(platform -> platform.path("Available").asBoolean() && platform.path("Kind").asText().equals("image"));
+    JsonNode platforms = manifests(image);
+    return platforms.isEmpty() || platforms.valueStream().anyMatch(EngineImages::isAvailable);
+  }
+
+  /** Those that the containerd image store has of an image for several platforms. */
+  List<String> architectures(JsonNode image) {
+    List<String> all = !image.has("Descriptor") ? List.of() : manifests(image).valueStream().filter(EngineImages::isAvailable)
+        .map(manifest -> manifest.at("/ImageData/Platform")).filter(platform -> platform.path("os").equals(image.path("Os")))
+        .map(platform -> platform.path("architecture").asText()).distinct().sorted().toList();
+    return all.size() > 1 ? all : List.of();
+  }
+
+  private JsonNode manifests(JsonNode image) {
+    return engine.json("/images/" + id(image) + "/json?manifests=1").path("Manifests");
+  }
+
+  private static boolean isAvailable(JsonNode manifest) {
+    return manifest.path("Available").asBoolean() && manifest.path("Kind").asText().equals("image");
   }
 
   /** The ids of images that containers use, whether these run or not. */

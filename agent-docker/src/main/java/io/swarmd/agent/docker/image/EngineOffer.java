@@ -83,6 +83,7 @@ final class EngineOffer implements OfferedImages {
         .setId(EngineImages.id(image)).setOs(image.path("Os").asText()).setArchitecture(image.path("Architecture").asText())
         .setVariant(image.path("Variant").asText()).addAllRegistryNames(images.registryNames(image))
         .setFromRegistry(images.isFromRegistry(request.getReference(), image)).addAllNames(EngineImages.names(image))
+        .addAllArchitectures(images.architectures(image))
         .setCreatedSeconds(Math.max(0, EngineImages.created(image).getEpochSecond()));
     if (request.getBrief()) {
       images.digests(image).stream().sorted().findFirst()

@@ -5,43 +5,68 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.model.AuthConfig;
 import io.swarmd.agent.docker.request.ImageReference;
+import io.swarmd.agent.exec.TemporaryFailure;
+import io.swarmd.model.image.ImageName;
+import io.swarmd.model.image.RegistryRefusal;
+import io.swarmd.proto.CredentialHelper;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logins of this node for registries, for tasks that bring none. They come from the programs that {@code docker} uses on this
- * machine too, as its {@code config.json} names them.
+ * Logins of this node for registries, for tasks that bring none that is taken. They come from the programs that
+ * {@code docker} uses on this machine too, as its {@code config.json} names them.
  */
 public final class RegistryLogins {
 
   private static final Logger log = LoggerFactory.getLogger(RegistryLogins.class);
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String HUB = "https://index.docker.io/v1/";
-  private static final String TOKEN = "<token>";
   private static final int SECONDS = 30;
 
   private RegistryLogins() {}
 
-  /** The login for an image: the task's own if it has one, else that of this node, else an empty one. */
-  public static AuthConfig of(ImageReference image, AuthConfig ofTask) {
-    return ofTask.equals(new AuthConfig()) ? of(registry(image.repository()), System.getenv()).orElse(ofTask) : ofTask;
+  /**
+   * Pulls with the task's logins and then with this node's, until the registry takes one. Without any, it pulls with an empty
+   * one. Throws the first refusal if all are refused.
+   */
+  public static void tryEach(ImageReference image, List<AuthConfig> ofTask, Consumer<AuthConfig> pull) {
+    List<RuntimeException> refusals = new ArrayList<>();
+    Predicate<AuthConfig> isTaken = login -> {
+      try {
+        pull.accept(login);
+        return true;
+      } catch (RuntimeException failure) {
+        if (failure instanceof TemporaryFailure
+            || RegistryRefusal.of(String.valueOf(failure.getMessage())) != RegistryRefusal.DENIED) {
+          throw failure;
+        }
+        refusals.add(failure);
+        return false;
+      }
+    };
+    if (ofTask.stream().filter(login -> !login.equals(new AuthConfig())).distinct().anyMatch(isTaken)
+        || of(registry(image.repository()), System.getenv()).filter(isTaken).isPresent()) {
+      return;
+    }
+    if (!refusals.isEmpty()) {
+      throw refusals.getFirst();
+    }
+    pull.accept(new AuthConfig());
   }
 
   /** The registry as logins name it. */
   static String registry(String repository) {
-    int slash = repository.indexOf('/');
-    String first = slash < 0 ? "" : repository.substring(0, slash);
-    boolean isHost = first.contains(".") || first.contains(":") || first.equals("localhost");
-    return isHost && !first.equals("docker.io") ? first : HUB;
+    String host = ImageName.of(repository).host();
+    return host.equals("docker.io") ? HUB : host;
   }
 
   static Optional<AuthConfig> of(String registry, Map<String, String> environment) {
@@ -53,45 +78,20 @@ public final class RegistryLogins {
     try {
       JsonNode settings = JSON.readTree(Files.readString(file));
       String program = settings.path("credHelpers").path(registry).asText(settings.path("credsStore").asText(""));
-      return program.isEmpty() ? Optional.empty() : ask("docker-credential-" + program, registry, environment);
+      return program.isEmpty() ? Optional.empty() : ask(new CredentialHelper(program, SECONDS), registry, environment);
     } catch (IOException unreadable) {
       log.warn("logins for registries cannot be read from {}: {}", file, unreadable.getMessage());
       return Optional.empty();
     }
   }
 
-  /** The program answers with an error if it has no login. Its output is never logged. */
-  private static Optional<AuthConfig> ask(String program, String registry, Map<String, String> environment) throws IOException {
-    String path = Stream.of(environment.getOrDefault("PATH", "").split(":")).map(place -> Path.of(place, program))
-        .filter(Files::isExecutable).map(Path::toString).findFirst()
-        .orElseThrow(() -> new IOException("there is no program " + program));
-    ProcessBuilder command = new ProcessBuilder(path, "get").redirectError(ProcessBuilder.Redirect.DISCARD);
-    command.environment().clear();
-    command.environment().putAll(environment);
-    Process asked = command.start();
-    try (OutputStream input = asked.getOutputStream()) {
-      input.write(registry.getBytes(StandardCharsets.UTF_8));
-    }
-    Thread.ofVirtual().name("login").start(() -> endLate(asked, program));
-    byte[] answer = asked.getInputStream().readAllBytes();
+  private static Optional<AuthConfig> ask(CredentialHelper helper, String registry, Map<String, String> environment)
+      throws IOException {
+    Optional<String> answer = helper.ask(registry, environment.getOrDefault("PATH", ""), environment);
     try {
-      return asked.waitFor() == 0 ? Optional.of(login(JSON.readTree(answer), registry)) : Optional.empty();
-    } catch (JacksonException unreadable) {
-      throw new IOException(program + " gave no login that can be read");
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return Optional.empty();
-    }
-  }
-
-  private static void endLate(Process asked, String program) {
-    try {
-      if (!asked.waitFor(SECONDS, TimeUnit.SECONDS)) {
-        log.warn("{} gave no login for {} s and is ended", program, SECONDS);
-        asked.destroyForcibly();
-      }
-    } catch (InterruptedException interrupted) {
-      asked.destroyForcibly();
+      return answer.isEmpty() ? Optional.empty() : Optional.of(login(JSON.readTree(answer.get()), registry));
+    } catch (JacksonException _) {
+      throw helper.unreadable();
     }
   }
 
@@ -99,6 +99,6 @@ public final class RegistryLogins {
     AuthConfig login = new AuthConfig().withRegistryAddress(registry);
     String user = answer.path("Username").asText();
     String secret = answer.path("Secret").asText();
-    return user.equals(TOKEN) ? login.withIdentityToken(secret) : login.withUsername(user).withPassword(secret);
+    return user.equals(CredentialHelper.TOKEN) ? login.withIdentityToken(secret) : login.withUsername(user).withPassword(secret);
   }
 }

@@ -1,6 +1,7 @@
 package io.swarmd.agent.docker.move;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.DockerClient;
@@ -9,6 +10,8 @@ import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.system.SystemCalls;
 import io.swarmd.api.v1.SlotVolume;
+import io.swarmd.api.v1.VolumeListing;
+import io.swarmd.images.HttpMessages;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -27,17 +30,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The volumes of an Engine on this machine. Their files are read and written by the archive calls, on a container that never
- * starts and whose image is empty. Calls block and are thread-safe.
+ * The volumes of an Engine on this machine. Their files are read and written on the disk, see {@link VolumeFiles}. Where this
+ * process cannot do that, it uses the archive calls, on a container that never starts and whose image is empty. Calls block and
+ * are thread-safe.
  */
 final class EngineVolumes {
 
@@ -45,12 +49,12 @@ final class EngineVolumes {
 
   private static final Logger log = LoggerFactory.getLogger(EngineVolumes.class);
   /** The directory in archives. Engines keep a volume's files in one of this name. */
-  private static final String DATA = "_data";
+  static final String DATA = "_data";
   private static final String HELPER = "swarmd-volume-copy";
   private static final String HELPER_IMAGE = "localhost/" + HELPER + ":";
   private static final Set<String> NOT_RUNNING = Set.of("created", "configured", "exited", "stopped", "dead");
-  private static final Pattern MESSAGE = Pattern.compile("\"message\":\"((?:[^\"\\\\]|\\\\.)*+)\"");
-  private static final int ANSWER_BYTES_MAX = 1 << 14;
+  /** An Engine with userns-remap keeps its data in a folder that is named after the ids. */
+  private static final Pattern REMAPPED_ROOT = Pattern.compile(".*/([0-9]{1,10})\\.([0-9]{1,10})/?");
 
   private final Engine engine;
   /** The ids of the helpers that are in use. */
@@ -99,7 +103,10 @@ final class EngineVolumes {
 
   /** Returns the existing volume, with its own labels, if there is one. */
   Volume create(String name, Map<String, String> labels) {
-    engine.ask(client -> client.createVolumeCmd().withName(name).withDriver("local").withLabels(labels).exec());
+    // Podman before 5.2 gives a volume to the user of its first container, unless the volume was created with an owner.
+    Map<String, String> options = isPodman() ? Map.of("o", "uid=0") : Map.of();
+    engine.ask(client ->
+        client.createVolumeCmd().withName(name).withDriver("local").withDriverOpts(options).withLabels(labels).exec());
     return find(name).orElseThrow(() -> new IllegalStateException("the volume was removed"));
   }
 
@@ -196,46 +203,79 @@ final class EngineVolumes {
     return engine.json("/version").path("Components").toString().contains("Podman");
   }
 
-  /** Writes the files of a volume to the stream. */
-  void read(Volume volume, VolumeStream.Writer stream) throws IOException {
-    if (isPodman()) {
-      readByTar(volume, stream);
-      return;
+  /** Empty if only the Engine can work on the files. A rootless one has a mapping of ids that is not known here. */
+  private Optional<VolumeFiles> files(Volume volume, JsonNode info) throws IOException {
+    Path directory = Path.of(volume.directory());
+    if (hasOption(info, "rootless") || !directory.endsWith(DATA) || !VolumeFiles.canUse(directory)) {
+      return Optional.empty();
+    }
+    if (!hasOption(info, "userns")) {
+      return Optional.of(new VolumeFiles(directory, Optional.empty()));
+    }
+    Matcher ids = REMAPPED_ROOT.matcher(info.path("DockerRootDir").asText());
+    return !ids.matches() ? Optional.empty() : Optional.of(new VolumeFiles(directory,
+        Optional.of(new VolumeFiles.Remap(Long.parseLong(ids.group(1)), Long.parseLong(ids.group(2))))));
+  }
+
+  private static boolean hasOption(JsonNode info, String name) {
+    return info.path("SecurityOptions").valueStream().anyMatch(option -> option.asText().startsWith("name=" + name));
+  }
+
+  /** Writes the files of a volume to the stream. Returns what the disk holds, unless only the Engine sees that. */
+  Optional<VolumeListing> read(Volume volume, VolumeStream.Writer stream) throws IOException {
+    JsonNode info = engine.json("/info");
+    Optional<VolumeFiles> own = files(volume, info);
+    if (own.isPresent()) {
+      try (VolumeFiles files = own.get()) {
+        // First, as it finds an unreadable folder before anything is sent.
+        VolumeListing listing = files.list();
+        files.read(stream);
+        return Optional.of(listing);
+      }
+    }
+    if (isPodman() || hasOption(info, "userns")) {
+      throw new IOException("files would lose their owners: with Podman or userns-remap, swarmd must run as root on the machine, "
+          + "with GNU tar and find, and Podman must not be rootless");
     }
     try (Helper helper = new Helper();
         DockerHttpClient.Response archive = engine.open(helper.mount(volume) + "?path=/" + DATA)) {
-      stream.archive(archive.getBody());
-    }
-  }
-
-  /** Podman's archive call gives all files to one owner, so the machine's tar reads them. */
-  private void readByTar(Volume volume, VolumeStream.Writer stream) throws IOException {
-    Path directory = Path.of(volume.directory());
-    if (engine.json("/info").path("SecurityOptions").toString().contains("rootless") || !directory.endsWith(DATA)) {
-      throw new IOException("its Podman is rootless or keeps volumes in an unknown way, so files would lose their owners");
-    }
-    Process tar = new ProcessBuilder("tar", "--numeric-owner", "-C", directory.getParent().toString(), "-cf", "-", DATA).start();
-    try (InputStream archive = tar.getInputStream()) {
-      CompletableFuture<String> complaint = CompletableFuture.supplyAsync(
-          () -> tar.errorReader().lines().filter(line -> !line.contains("socket ignored")).reduce((first, later) -> first)
-              .orElse(""), Thread::startVirtualThread);
-      stream.archive(archive);
-      if (tar.onExit().join().exitValue() != 0) {
-        throw new IOException("tar could not read all files: " + complaint.join());
+      if (!stream.archive(archive.getBody())) {
+        throw new IOException("the Engine stopped while it read the volume");
       }
-    } finally {
-      tar.destroy();
     }
+    return Optional.empty();
   }
 
-  /** Unpacks an archive into an empty volume, and returns once it is on the disk. */
-  void write(Volume volume, Pieces archive) throws IOException {
-    // Docker sets the owner and mode of the volume itself only from above it. Podman would write into the container from there.
-    String place = isPodman() ? "/" + DATA + "&rename=" + encoded("{\"" + DATA + "\":\".\"}") : "/";
-    try (Helper helper = new Helper()) {
-      put(helper.mount(volume) + "?copyUIDGID=false&path=" + place, archive);
+  /**
+   * Unpacks an archive into an empty volume, and returns once it is on the disk.
+   *
+   * @param sent what the sender's disk holds; asked when the archive has ended
+   */
+  void write(Volume volume, Pieces archive, Supplier<Optional<VolumeListing>> sent) throws IOException {
+    Optional<VolumeFiles> own = files(volume, engine.json("/info"));
+    if (own.isPresent()) {
+      try (VolumeFiles files = own.get()) {
+        files.write(archive);
+        if (sent.get().isPresent()) {
+          requireSame(sent.get().get(), files.list());
+        }
+      }
+    } else {
+      // Docker sets the owner and mode of the volume itself only from above it. Podman would write into the container from there.
+      String place = isPodman() ? "/" + DATA + "&rename=" + encoded("{\"" + DATA + "\":\".\"}") : "/";
+      try (Helper helper = new Helper()) {
+        put(helper.mount(volume) + "?copyUIDGID=false&path=" + place, archive);
+      }
     }
     SystemCalls.syncFileSystem(volume.directory());
+  }
+
+  private static void requireSame(VolumeListing sent, VolumeListing arrived) throws IOException {
+    if (!sent.equals(arrived)) {
+      throw new IOException("the copy differs from the original" + (sent.getEntries() == arrived.getEntries()
+          ? " in a name, an owner, a mode or a size"
+          : ": it has " + arrived.getEntries() + " of " + sent.getEntries() + " files"));
+    }
   }
 
   /** Not by the library: an Engine whose disk is full answers before it has read all, and the library loses that answer. */
@@ -271,19 +311,10 @@ final class EngineVolumes {
   }
 
   private static void requireSuccess(InputStream response) throws IOException {
-    byte[] bytes = new byte[ANSWER_BYTES_MAX];
-    int size = 0;
-    try {
-      for (int length; size < bytes.length && (length = response.read(bytes, size, bytes.length - size)) > 0; ) {
-        size += length;
-      }
-    } catch (IOException reset) {
-      log.debug("the Engine closed the connection before it had read all", reset);
-    }
-    String answer = new String(bytes, 0, size, StandardCharsets.UTF_8);
-    if (!answer.startsWith("HTTP/1.1 200")) {
-      Matcher message = MESSAGE.matcher(answer);
-      throw new IOException(message.find() ? message.group(1) : "the Engine stopped while it wrote the volume");
+    String stopped = "the Engine stopped while it wrote the volume";
+    HttpMessages.Message answer = HttpMessages.responses(response).next().orElseThrow(() -> new IOException(stopped));
+    if (answer.status() != 200) {
+      throw new IOException(new ObjectMapper().readTree(answer.body().array()).path("message").asText(stopped));
     }
   }
 }

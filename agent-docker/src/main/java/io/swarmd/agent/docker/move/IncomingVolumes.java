@@ -178,7 +178,7 @@ public final class IncomingVolumes {
       }
       reportNanos = System.nanoTime() + FIRST_REPORT_NANOS;
       if (!begin.getAbsent()) {
-        moves.volumes().write(volume, () -> counted(stream.next(), volume, begin));
+        moves.volumes().write(volume, () -> counted(stream.next(), volume, begin), stream::listing);
       }
       moves.note(partial.toBuilder().setState(begin.getAbsent() ? State.EMPTY : State.RECEIVED).build());
       log.info("volume {} came from node {}: {} bytes", volume.name(), begin.getNodeName(), bytes);

@@ -7,6 +7,7 @@ import io.swarmd.agent.move.OtherNodesVolumes;
 import io.swarmd.api.v1.SlotVolume;
 import io.swarmd.api.v1.VolumeBegin;
 import io.swarmd.api.v1.VolumeCall;
+import io.swarmd.api.v1.VolumeListing;
 import io.swarmd.api.v1.VolumeRecord;
 import io.swarmd.api.v1.VolumeRecord.State;
 import java.io.IOException;
@@ -207,7 +208,7 @@ public final class VolumeMoves implements AutoCloseable {
     VolumeBegin.Builder begin = VolumeBegin.newBuilder().setNodeName(call.getNodeName()).setDataId(wanted.getDataId());
     Optional<Volume> found = volumes.find(wanted.getName());
     if (found.isEmpty()) {
-      new VolumeStream.Writer(parts, begin.setAbsent(true).build()).end();
+      new VolumeStream.Writer(parts, begin.setAbsent(true).build()).end(Optional.empty());
       return;
     }
     Volume volume = found.get();
@@ -219,7 +220,7 @@ public final class VolumeMoves implements AutoCloseable {
     }
     requireUnused(volume);
     VolumeStream.Writer stream = new VolumeStream.Writer(parts, begin.putAllLabels(volume.labels()).build());
-    volumes.read(volume, stream);
+    Optional<VolumeListing> listing = volumes.read(volume, stream);
     requireUnused(volume);
     String createdAt = volumes.find(volume.name()).orElseThrow(() -> new IOException("the volume was removed")).createdAt();
     synchronized (this) {
@@ -229,13 +230,17 @@ public final class VolumeMoves implements AutoCloseable {
       // Before the end mark: once the other node has that, the slot may come back and need the record.
       try {
         note(VolumeRecord.newBuilder().setVolume(wanted).setState(State.GIVEN).setTaskId(call.getTaskId())
-            .setCreatedAt(createdAt).build());
+            .setCreatedAt(createdAt).setUnproven(listing.isEmpty()).build());
       } catch (IOException unwritten) {
         log.warn("volume {} stays until a user removes it, as its record was not written: {}", volume.name(),
             unwritten.getMessage());
       }
     }
-    stream.end();
+    stream.end(listing);
+    if (listing.isEmpty()) {
+      log.warn("volume {} was read by the Engine, which skips what it cannot read: its old copy stays on this node",
+          volume.name());
+    }
     log.info("volume {} was sent to the node of task {}", volume.name(), call.getTaskId());
   }
 
@@ -262,7 +267,7 @@ public final class VolumeMoves implements AutoCloseable {
   private void deleteIfOld(VolumeRecord record) {
     String name = record.getVolume().getName();
     try {
-      if (volumes.find(name).isEmpty() || others().isStoredElsewhere(record.getVolume())) {
+      if (volumes.find(name).isEmpty() || (!record.getUnproven() && others().isStoredElsewhere(record.getVolume()))) {
         exclusively(name, () -> {
           // A task may have started, or another copy may have come, while the managers answered.
           if (isCurrent(record)) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.swarmd.api.v1.VolumeBegin;
 import io.swarmd.api.v1.VolumeEnd;
+import io.swarmd.api.v1.VolumeListing;
 import io.swarmd.api.v1.VolumePart;
 import io.swarmd.model.digest.Sha256;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.Optional;
 
 /** A volume between two nodes: a beginning, a tar archive in pieces, and an end mark with the checksum. */
 final class VolumeStream {
@@ -36,8 +38,8 @@ final class VolumeStream {
       write(VolumePart.newBuilder().setBegin(begin));
     }
 
-    /** @throws IOException also if the archive stops early, which an Engine does not always report */
-    void archive(InputStream tar) throws IOException {
+    /** Returns false if the archive stops early, which an Engine does not always report. */
+    boolean archive(InputStream tar) throws IOException {
       byte[] piece = new byte[PIECE_BYTES];
       long size = 0;
       long lastZeros = 0;
@@ -50,13 +52,14 @@ final class VolumeStream {
         digest.update(piece, 0, length);
         write(VolumePart.newBuilder().setData(ByteString.copyFrom(piece, 0, length)));
       }
-      if (lastZeros < TAR_END_BYTES || size % TAR_BLOCK_BYTES != 0) {
-        throw new IOException("the Engine stopped while it read the volume");
-      }
+      return lastZeros >= TAR_END_BYTES && size % TAR_BLOCK_BYTES == 0;
     }
 
-    void end() throws IOException {
-      write(VolumePart.newBuilder().setEnd(VolumeEnd.newBuilder().setSha256(ByteString.copyFrom(digest.digest()))));
+    /** @param listing of the files on this node's disk */
+    void end(Optional<VolumeListing> listing) throws IOException {
+      VolumeEnd.Builder end = VolumeEnd.newBuilder().setSha256(ByteString.copyFrom(digest.digest()));
+      listing.ifPresent(end::setListing);
+      write(VolumePart.newBuilder().setEnd(end));
     }
 
     private void write(VolumePart.Builder part) throws IOException {
@@ -71,6 +74,7 @@ final class VolumeStream {
     private final InputStream parts;
     private final MessageDigest digest = Sha256.begin();
     private final VolumeBegin begin;
+    private Optional<VolumeListing> listing = Optional.empty();
 
     Reader(InputStream parts) throws IOException {
       this.parts = parts;
@@ -96,7 +100,13 @@ final class VolumeStream {
       if (!Arrays.equals(part.getEnd().getSha256().toByteArray(), digest.digest())) {
         throw damaged();
       }
+      listing = Optional.of(part.getEnd()).filter(VolumeEnd::hasListing).map(VolumeEnd::getListing);
       return new byte[0];
+    }
+
+    /** Of the files on the sender's disk, once the end mark has come. Empty if the sender cannot see them. */
+    Optional<VolumeListing> listing() {
+      return listing;
     }
 
     private VolumePart read() throws IOException {

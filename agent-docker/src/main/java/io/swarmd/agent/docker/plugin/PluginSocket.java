@@ -3,13 +3,11 @@ package io.swarmd.agent.docker.plugin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import java.io.BufferedInputStream;
-import java.io.EOFException;
+import io.swarmd.images.HttpMessages;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
@@ -18,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -100,12 +97,14 @@ final class PluginSocket implements AutoCloseable {
 
   private void serve(SocketChannel channel) {
     try {
-      PluginConnection connection =
-          new PluginConnection(Channels.newInputStream(channel), Channels.newOutputStream(channel));
-      for (var request = connection.next(); request.isPresent(); request = connection.next()) {
-        String method = request.get().method();
-        Optional<JsonNode> answer = calls.apply(method, read(request.get().body()));
-        connection.answer(answer.isPresent() ? "200 OK" : "404 Not Found", JSON.writeValueAsBytes(
+      HttpMessages requests = HttpMessages.requests(Channels.newInputStream(channel));
+      for (var request = requests.next(); request.isPresent(); request = requests.next()) {
+        if (!request.get().method().equals("POST") || !request.get().target().startsWith("/")) {
+          throw new IOException("not a call to a plugin");
+        }
+        String method = request.get().target().substring(1);
+        Optional<JsonNode> answer = calls.apply(method, read(request.get().body().array()));
+        answer(channel, answer.isPresent() ? "200 OK" : "404 Not Found", JSON.writeValueAsBytes(
             answer.orElseGet(() -> JsonNodeFactory.instance.objectNode().put("Err", "no method " + method))));
       }
     } catch (IOException failure) {
@@ -142,90 +141,10 @@ final class PluginSocket implements AutoCloseable {
     connections.forEach(this::end);
   }
 
-  /**
-   * Reads HTTP requests as Engines send them to plugins: one after the other, each with a content length. Anything else closes
-   * the connection.
-   */
-  private static final class PluginConnection {
-
-    private static final int MAX_LINE_BYTES = 8 << 10;
-    private static final int MAX_HEADERS = 100;
-    private static final int MAX_BODY_BYTES = 1 << 20;
-
-    private final InputStream input;
-    private final OutputStream output;
-
-    PluginConnection(InputStream input, OutputStream output) {
-      this.input = new BufferedInputStream(input);
-      this.output = output;
-    }
-
-    /** @param method such as {@code NetworkDriver.Join} */
-    record Request(String method, byte[] body) {}
-
-    /** Waits for a request; empty when the connection ends. */
-    Optional<Request> next() throws IOException {
-      input.mark(1);
-      if (input.read() < 0) {
-        return Optional.empty();
-      }
-      input.reset();
-      String[] first = line().split(" ");
-      if (first.length != 3 || !first[0].equals("POST") || !first[1].startsWith("/")) {
-        throw new IOException("not a call to a plugin");
-      }
-      byte[] body = new byte[length()];
-      if (input.readNBytes(body, 0, body.length) < body.length) {
-        throw new EOFException("a call ended too early");
-      }
-      return Optional.of(new Request(first[1].substring(1), body));
-    }
-
-    /** Reads the headers. Only the content length matters. */
-    private int length() throws IOException {
-      int length = 0;
-      for (int lines = 0; lines < MAX_HEADERS; lines++) {
-        String line = line();
-        if (line.isEmpty()) {
-          return length;
-        }
-        String[] header = line.split(":", 2);
-        switch (header[0].toLowerCase(Locale.ROOT)) {
-          case "content-length" -> length = length(header[header.length - 1].strip());
-          case "transfer-encoding" -> throw new IOException("a call of unknown length");
-          default -> { } // other headers do not matter
-        }
-      }
-      throw new IOException("more than " + MAX_HEADERS + " headers");
-    }
-
-    private static int length(String text) throws IOException {
-      if (!text.matches("\\d{1,7}") || Integer.parseInt(text) > MAX_BODY_BYTES) {
-        throw new IOException("a call of " + text + " bytes");
-      }
-      return Integer.parseInt(text);
-    }
-
-    private String line() throws IOException {
-      StringBuilder line = new StringBuilder();
-      for (int next = input.read(); next != '\n'; next = input.read()) {
-        if (next < 0 || line.length() >= MAX_LINE_BYTES) {
-          throw new IOException("a line that does not end");
-        }
-        line.append((char) next);
-      }
-      return line.toString().stripTrailing();
-    }
-
-    /** @param status code and text, such as {@code 200 OK} */
-    void answer(String status, byte[] json) throws IOException {
-      byte[] head = ("HTTP/1.1 " + status + "\r\nContent-Type: application/vnd.docker.plugins.v1.2+json\r\nContent-Length: "
-          + json.length + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII);
-      byte[] whole = new byte[head.length + json.length];
-      System.arraycopy(head, 0, whole, 0, head.length);
-      System.arraycopy(json, 0, whole, head.length, json.length);
-      output.write(whole);
-      output.flush();
-    }
+  /** @param status code and text, such as {@code 200 OK} */
+  private static void answer(SocketChannel channel, String status, byte[] json) throws IOException {
+    byte[] head = ("HTTP/1.1 " + status + "\r\nContent-Type: application/vnd.docker.plugins.v1.2+json\r\nContent-Length: "
+        + json.length + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII);
+    Channels.newOutputStream(channel).write(ByteBuffer.allocate(head.length + json.length).put(head).put(json).array());
   }
 }

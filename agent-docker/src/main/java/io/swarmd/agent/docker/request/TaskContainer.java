@@ -20,6 +20,7 @@ import io.swarmd.api.NetworkAttachment;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.Task;
 import io.swarmd.model.container.NodeDevices;
+import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.time.WireTime;
 import java.io.IOException;
@@ -82,6 +83,16 @@ public record TaskContainer(
     HostSettings.of(task);
     LabelSettings.check(task);
     return container;
+  }
+
+  /** The logins that came with the task, in the order in which to try them. */
+  public List<AuthConfig> logins() {
+    String fallback = RegistryLogin.fallback(task.getSpec().getContainer().getPullOptions().getRegistryAuth());
+    try {
+      return List.of(credentials, RegistryCredentials.parse(fallback));
+    } catch (IllegalArgumentException unreadable) {
+      return List.of(credentials);
+    }
   }
 
   /** The same for a container whose network is prepared: the Engine connects it to none. */

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EngineDevicesTest {
 
   @TempDir
+  private Path root;
   private Path dev;
   @TempDir
   private Path cdi;
@@ -29,7 +30,8 @@ class EngineDevicesTest {
   private final NodeDescription.Builder node = NodeDescription.newBuilder();
 
   @BeforeEach
-  void create() {
+  void create() throws IOException {
+    dev = Files.createDirectory(root.resolve("dev"));
     devices = new EngineDevices(dev, List.of(cdi, cdi.resolve("missing")), true);
   }
 
@@ -107,5 +109,24 @@ class EngineDevicesTest {
     devices.applyCdi(request);
     assertThat(request).isEqualTo(json("{'Env':['TOY=1'],'HostConfig':{'DeviceRequests':[],'Binds':['/lib/a:/a:ro'],"
         + "'Devices':[{'PathOnHost':'/dev/zero','PathInContainer':'/dev/toy','CgroupPermissions':'rwm'}]}}"));
+  }
+
+  private void write(String file, String text) throws IOException {
+    Files.createDirectories(root.resolve(file).getParent());
+    Files.writeString(root.resolve(file), text);
+  }
+
+  @Test
+  void theGraphicsOfAnotherVendorAreNoAmdGpu() throws IOException {
+    plug("kfd", "dri/renderD128", "dri/renderD129");
+    write("sys/class/drm/renderD128/device/vendor", "0x8086\n");
+    write("sys/class/drm/renderD129/device/vendor", "0x1002\n");
+    assertThat(found("1.41", "{}", "").gpus()).containsExactly(new Gpu("0", "/dev/dri/renderD129"));
+  }
+
+  @Test
+  void anNvidiaGpuIsFoundBeforeItHasAFile() throws IOException {
+    write("proc/driver/nvidia/gpus/0000:01:00.0/information", "Model: \t Tesla T4\nDevice Minor: \t 0\n");
+    assertThat(found("1.41", "{}", "").gpus()).containsExactly(new Gpu("0", "/dev/nvidia0"));
   }
 }

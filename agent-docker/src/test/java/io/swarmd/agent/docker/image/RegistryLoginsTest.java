@@ -1,6 +1,7 @@
 package io.swarmd.agent.docker.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.dockerjava.api.model.AuthConfig;
 import io.swarmd.agent.docker.request.ImageReference;
@@ -9,7 +10,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,8 +55,20 @@ class RegistryLoginsTest {
   }
 
   @Test
-  void theLoginOfTheTaskCountsFirst() {
-    AuthConfig ofTask = new AuthConfig().withUsername("bob").withPassword("p2");
-    assertThat(RegistryLogins.of(ImageReference.parse("nginx"), ofTask)).isSameAs(ofTask);
+  void theNextLoginIsTriedOnlyAfterADenial() {
+    List<AuthConfig> logins = List.of(new AuthConfig().withUsername("expired"), new AuthConfig().withUsername("fresh"));
+    List<String> tried = new ArrayList<>();
+    BiConsumer<AuthConfig, String> refusing = (login, reason) -> {
+      tried.add(login.getUsername());
+      if (login.getUsername().equals("expired")) {
+        throw new IllegalStateException(reason);
+      }
+    };
+    ImageReference image = ImageReference.parse("registry.example/app");
+
+    RegistryLogins.tryEach(image, logins, login -> refusing.accept(login, "pull access denied"));
+    assertThatThrownBy(() -> RegistryLogins.tryEach(image, logins, login -> refusing.accept(login, "toomanyrequests")))
+        .hasMessage("toomanyrequests");
+    assertThat(tried).containsExactly("expired", "fresh", "expired");
   }
 }

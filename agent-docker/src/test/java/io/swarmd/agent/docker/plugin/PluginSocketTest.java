@@ -74,7 +74,6 @@ class PluginSocketTest {
   @ValueSource(strings = {
       "GET / HTTP/1.1\r\n\r\n",
       "nonsense\r\n\r\n",
-      "POST /Echo HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
       "POST /Echo HTTP/1.1\r\nContent-Length: -1\r\n\r\n",
       "POST /Echo HTTP/1.1\r\nContent-Length: 99999999999999999999\r\n\r\n",
       "POST /Echo HTTP/1.1\r\nContent-Length: 1048577\r\n\r\n",

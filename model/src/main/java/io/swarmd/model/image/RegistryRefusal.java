@@ -1,0 +1,27 @@
+package io.swarmd.model.image;
+
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/** Why a pull failed. Engines pass on only a text. Pure. */
+public enum RegistryRefusal {
+
+  /** Too many requests. */
+  LIMIT("toomanyrequests|too many requests|(?<![\\w:./-])429(?![\\w./-])"),
+  /** The registry lacks the image, or does not show it to this login. Many answer both alike. */
+  DENIED("manifest unknown|not found|repository does not exist|name unknown|no such image|denied|invalid reference|unauthorized"
+      + "|no basic auth credentials|authentication required|authorization failed|forbidden|no matching manifest"),
+  /** It was not reached, or failed itself. */
+  OTHER("");
+
+  private final Pattern words;
+
+  RegistryRefusal(String words) {
+    this.words = Pattern.compile(words);
+  }
+
+  public static RegistryRefusal of(String reason) {
+    String text = reason.toLowerCase(Locale.ROOT);
+    return LIMIT.words.matcher(text).find() ? LIMIT : DENIED.words.matcher(text).find() ? DENIED : OTHER;
+  }
+}

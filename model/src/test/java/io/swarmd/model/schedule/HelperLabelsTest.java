@@ -1,0 +1,29 @@
+package io.swarmd.model.schedule;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.api.Annotations;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HelperLabelsTest {
+
+  private static Annotations labels(String on, String schedule) {
+    return Annotations.newBuilder().putLabels("swarm.cronjob.enable", on).putLabels("swarm.cronjob.skip-running", on)
+        .putLabels("swarm.cronjob.schedule", schedule).build();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"true", "True", "t", "T", "1"})
+  void booleansAreReadAsGoDoes(String on) {
+    assertThat(Schedule.of(labels(on, "@daily")).orElseThrow().replaces()).isFalse();
+  }
+
+  @Test
+  void aScheduleHasOneZoneAndALongestLength() {
+    assertThat(Schedule.warning(labels("1", "TZ=UTC TZ=UTC @daily")).orElseThrow()).endsWith("more than one time zone");
+    assertThat(Schedule.warning(labels("1", "TZ=UTC ".repeat(15_000) + "@daily")).orElseThrow())
+        .endsWith("longer than 1000 characters");
+  }
+}

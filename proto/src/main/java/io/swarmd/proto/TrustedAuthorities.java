@@ -1,0 +1,89 @@
+package io.swarmd.proto;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+
+/**
+ * The CAs that servers outside the swarm are checked against. The launchers switch Java's own list off, because loading it slows
+ * every start. It would also be a copy from the day of the build, without a company's CA.
+ */
+final class TrustedAuthorities {
+
+  /** Of Debian, Fedora, SUSE and Alpine. */
+  private static final List<String> BUNDLES = List.of("/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
+      "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem");
+  private static final Pattern BLOCK = Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
+
+  private TrustedAuthorities() {}
+
+  /** @param pem empty for those of the machine */
+  static TrustManager[] of(String pem) throws GeneralSecurityException, IOException {
+    TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+    factory.init(pem.isEmpty() ? ofMachine().orElse(null) : store(parse(pem)));
+    return factory.getTrustManagers();
+  }
+
+  /** Empty if the user has named a trust store for Java, which then counts. */
+  private static Optional<KeyStore> ofMachine() throws GeneralSecurityException, IOException {
+    if (!System.getProperty("javax.net.ssl.trustStore", "NONE").equals("NONE")) {
+      return Optional.empty();
+    }
+    Optional<Path> bundle = Optional.ofNullable(System.getenv("SSL_CERT_FILE")).filter(name -> !name.isEmpty()).map(Path::of)
+        .or(() -> BUNDLES.stream().map(Path::of).filter(Files::isReadable).findFirst());
+    if (bundle.isEmpty()) {
+      return Optional.of(KeyStore.getInstance(Path.of(System.getProperty("java.home"), "lib/security/cacerts").toFile(),
+          (char[]) null));
+    }
+    if (!Files.isReadable(bundle.get())) {
+      throw new CertificateException("SSL_CERT_FILE names " + bundle.get() + ", which cannot be read");
+    }
+    List<Certificate> readable = new ArrayList<>();
+    for (Matcher block = BLOCK.matcher(Files.readString(bundle.get(), StandardCharsets.ISO_8859_1)); block.find(); ) {
+      parseOrSkip(block.group()).forEach(readable::add);
+    }
+    if (readable.isEmpty()) {
+      throw new CertificateException(bundle.get() + " holds no certificate in PEM form");
+    }
+    return Optional.of(store(readable));
+  }
+
+  /** One certificate that Java cannot read must not cost the others. */
+  private static Stream<? extends Certificate> parseOrSkip(String pem) {
+    try {
+      return parse(pem).stream();
+    } catch (CertificateException unreadable) {
+      return Stream.empty();
+    }
+  }
+
+  private static Collection<? extends Certificate> parse(String pem) throws CertificateException {
+    return CertificateFactory.getInstance("X.509")
+        .generateCertificates(new ByteArrayInputStream(pem.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private static KeyStore store(Collection<? extends Certificate> authorities) throws GeneralSecurityException, IOException {
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    for (Certificate authority : authorities) {
+      store.setCertificateEntry("authority " + store.size(), authority);
+    }
+    return store;
+  }
+}

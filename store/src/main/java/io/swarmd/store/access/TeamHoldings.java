@@ -1,0 +1,95 @@
+package io.swarmd.store.access;
+
+import com.google.protobuf.Message;
+import io.swarmd.api.Annotations;
+import io.swarmd.api.Cluster;
+import io.swarmd.api.Config;
+import io.swarmd.api.IPAMConfig;
+import io.swarmd.api.Network;
+import io.swarmd.api.Secret;
+import io.swarmd.api.Service;
+import io.swarmd.api.Volume;
+import io.swarmd.api.v1.Team;
+import io.swarmd.model.access.Policy;
+import io.swarmd.model.address.Subnet;
+import io.swarmd.model.resource.Amounts;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Limits what a team's objects take of the managers' memory and of the address pool (teams sheet, 7.4). Pure. */
+public final class TeamHoldings {
+
+  private static final long USUAL_BYTES = 64L << 20;
+  private static final long USUAL_ADDRESSES = 1 << 18;
+  /** Each object costs indexes, too. */
+  private static final int LEAST_BYTES = 1024;
+  private static final int USUAL_PREFIX = 24;
+  private static final String USUAL_POOL = "10.0.0.0/8";
+
+  private TeamHoldings() {}
+
+  /**
+   * Why the team may not write the object. What does not grow is always allowed.
+   *
+   * @param old an empty object if it is new
+   * @param view the whole store before the write
+   */
+  public static Optional<String> refusal(Policy policy, Team team, Message old, Message object, StoreView view) {
+    String start = "team " + team.getName() + " may not have more than ";
+    if (object instanceof Network network && !((Network) old).hasSpec()) {
+      Cluster cluster = view.all(Table.CLUSTER).stream().findFirst().orElse(Cluster.getDefaultInstance());
+      long most = team.getQuota().getAddresses() > 0 ? team.getQuota().getAddresses() : usualAddresses(policy, cluster);
+      long held = view.all(Table.NETWORK).stream().filter(each -> owns(policy, team, each.getSpec().getAnnotations()))
+          .mapToLong(each -> addresses(each, cluster)).sum();
+      return held + addresses(network, cluster) <= most ? Optional.empty() : Optional.of(start + most + " addresses in its "
+          + "networks, and has " + held + ": remove a network, choose a smaller subnet, or have quota.addresses raised");
+    }
+    long more = bytes(object) - bytes(old);
+    if (more <= 0) {
+      return Optional.empty();
+    }
+    long most = team.getQuota().getStoreBytes() > 0 ? team.getQuota().getStoreBytes() : USUAL_BYTES;
+    long held = Stream.of(
+            view.all(Table.SERVICE).stream().filter(each -> owns(policy, team, each.getSpec().getAnnotations())),
+            view.all(Table.CONFIG).stream().filter(each -> owns(policy, team, each.getSpec().getAnnotations())),
+            view.all(Table.SECRET).stream().filter(each -> owns(policy, team, each.getSpec().getAnnotations())),
+            view.all(Table.VOLUME).stream().filter(each -> owns(policy, team, each.getSpec().getAnnotations())))
+        .flatMap(objects -> objects).mapToLong(TeamHoldings::bytes).sum();
+    return held + more <= most ? Optional.empty() : Optional.of(start + Amounts.bytes(most)
+        + " of services, configs and secrets, and has " + Amounts.bytes(held) + ": remove some, or have quota.store raised");
+  }
+
+  private static boolean owns(Policy policy, Team team, Annotations object) {
+    return policy.ownerOf(object).filter(owner -> owner.getName().equals(team.getName())).isPresent();
+  }
+
+  private static long bytes(Message object) {
+    int size = switch (object) {
+      case Service service -> service.getSpec().getSerializedSize();
+      case Config config -> config.getSpec().getSerializedSize();
+      case Secret secret -> secret.getSpec().getSerializedSize();
+      case Volume volume -> volume.getSpec().getSerializedSize();
+      default -> 0;
+    };
+    return size == 0 ? 0 : Math.max(size, LEAST_BYTES);
+  }
+
+  /** A small pool must suffice for the other teams, too. */
+  private static long usualAddresses(Policy policy, Cluster cluster) {
+    List<String> pools = cluster.getDefaultAddressPoolCount() > 0 ? cluster.getDefaultAddressPoolList() : List.of(USUAL_POOL);
+    return policy.message().getTeamsCount() > 1 ? Math.min(USUAL_ADDRESSES, size(pools.stream()) / 2) : USUAL_ADDRESSES;
+  }
+
+  /** A network counts at least as one whose subnet the managers choose. */
+  private static long addresses(Network network, Cluster cluster) {
+    long usual = 1L << (Integer.SIZE - (cluster.getSubnetSize() > 0 ? cluster.getSubnetSize() : USUAL_PREFIX));
+    return Math.max(usual, size(network.getSpec().getIpam().getConfigsList().stream().map(IPAMConfig::getSubnet)));
+  }
+
+  private static long size(Stream<String> subnets) {
+    return subnets.flatMap(text -> Subnet.parse(text).stream()).filter(Subnet::isIpv4).mapToLong(Subnet::size).sum();
+  }
+}

@@ -1,0 +1,50 @@
+package io.swarmd.store.control;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps one object from stopping a control loop for all others. The first failure is thrown, so the loop restarts: that repairs
+ * what the loop has in memory, and it ends a simulation. If failures go on, a restart does not help. Then each object that fails
+ * is logged and skipped. A loop keeps one instance across its restarts.
+ */
+public final class ObjectFailures {
+
+  /** How long a skipped object should wait for its next try, and how often it is logged. */
+  public static final Duration RETRY = Duration.ofMinutes(1);
+
+  private static final Logger log = LoggerFactory.getLogger(ObjectFailures.class);
+  private static final Duration REMEMBERED = Duration.ofMinutes(10);
+
+  private final Map<Object, Instant> logged = new HashMap<>();
+  private Instant lastFailure = Instant.MIN;
+
+  /**
+   * Does the loop's work for one object.
+   *
+   * @param object names the object in the log
+   * @return false if the object was skipped
+   */
+  public boolean attempt(Object object, Instant now, Runnable work) {
+    try {
+      work.run();
+      return true;
+    } catch (RuntimeException | StackOverflowError failure) {
+      boolean isFirst = lastFailure.isBefore(now.minus(REMEMBERED));
+      lastFailure = now;
+      if (isFirst) {
+        logged.clear();
+        throw failure;
+      }
+      if (!logged.getOrDefault(object, Instant.MIN).isAfter(now.minus(RETRY))) {
+        logged.put(object, now);
+        log.error("a control loop skips {}, and goes on with the other objects", object, failure);
+      }
+      return false;
+    }
+  }
+}
