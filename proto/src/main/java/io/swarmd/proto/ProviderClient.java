@@ -177,7 +177,8 @@ public final class ProviderClient implements AutoCloseable {
     }
     String text = last.getMessage() == null ? last.getClass().getSimpleName() : shown(last.getMessage());
     if (isDistrust(failure)) {
-      return "its certificate is not trusted (" + (text.contains("certification path") ? "unknown authority" : text) + ")";
+      return "its certificate is not trusted (" + (text.contains("certification path") ? "unknown authority" : text) + ")"
+          + (text.contains("certification path") ? ": name its CA, or add it to the file in SSL_CERT_FILE" : "");
     }
     return last instanceof UnresolvedAddressException ? "the host is not known"
         : connecting && last.getMessage() == null ? "connection refused" : text;

@@ -65,7 +65,9 @@ final class YamlParser {
         }
         current = tabs == 0 ? withoutTabs(without, settings) : without;
       } catch (YamlEngineException failure) {
-        throw new ComposeException(new Problem(new Place(file, 0), "", "this file cannot be read: " + failure.getMessage()));
+        throw new ComposeException(new Problem(new Place(file, 0), "", current.length() > settings.getCodePointLimit()
+            ? "this file has more than " + settings.getCodePointLimit() + " characters"
+            : "this file cannot be read: " + failure.getMessage()));
       }
     }
   }

@@ -45,7 +45,8 @@ public final class TeamHoldings {
       long held = view.all(Table.NETWORK).stream().filter(each -> owns(policy, team, each.getSpec().getAnnotations()))
           .mapToLong(each -> addresses(each, cluster)).sum();
       return held + addresses(network, cluster) <= most ? Optional.empty() : Optional.of(start + most + " addresses in its "
-          + "networks, and has " + held + ": remove a network, choose a smaller subnet, or have quota.addresses raised");
+          + "networks, and would have " + (held + addresses(network, cluster))
+          + ": remove a network, choose a smaller subnet, or have quota.addresses raised");
     }
     long more = bytes(object) - bytes(old);
     if (more <= 0) {
@@ -59,7 +60,8 @@ public final class TeamHoldings {
             view.all(Table.VOLUME).stream().filter(each -> owns(policy, team, each.getSpec().getAnnotations())))
         .flatMap(objects -> objects).mapToLong(TeamHoldings::bytes).sum();
     return held + more <= most ? Optional.empty() : Optional.of(start + Amounts.bytes(most)
-        + " of services, configs and secrets, and has " + Amounts.bytes(held) + ": remove some, or have quota.store raised");
+        + " of services, configs and secrets, and would have " + Amounts.bytes(held + more)
+        + ": remove some, or have quota.store raised");
   }
 
   private static boolean owns(Policy policy, Team team, Annotations object) {

@@ -267,7 +267,7 @@ final class PolicyFile {
     long amount(Function<String, Optional<Long>> parse, String form) {
       Optional<Long> amount = parse.apply(written()).filter(number -> number > 0);
       if (amount.isEmpty() && !isNothing(value)) {
-        error("must be " + form + "; leave it out for no limit");
+        error("must be " + form + "; leave it out for the default");
       }
       return amount.orElse(0L);
     }
