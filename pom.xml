@@ -14,45 +14,45 @@
   </licenses>
 
   <modules>
-    <module>bom</module>
-    <module>bom/relocated/ca</module>
-    <module>bom/relocated/membership</module>
-    <module>bom/relocated/simulation</module>
-    <module>bom/relocated/takeover</module>
-    <module>test-tools</module>
-    <module>loop</module>
+    <module>swarmd/bom</module>
+    <module>swarmd/bom/relocated/ca</module>
+    <module>swarmd/bom/relocated/membership</module>
+    <module>swarmd/bom/relocated/simulation</module>
+    <module>swarmd/bom/relocated/takeover</module>
+    <module>core/test-tools</module>
+    <module>core/loop</module>
     <module>proto</module>
-    <module>model</module>
-    <module>store</module>
-    <module>identity</module>
-    <module>csi</module>
-    <module>compose</module>
-    <module>images</module>
+    <module>core/model</module>
+    <module>core/store</module>
+    <module>core/identity</module>
+    <module>core/csi</module>
+    <module>swarmctl/compose</module>
+    <module>agent/images</module>
     <module>raft-store</module>
-    <module>admission</module>
-    <module>orchestrator</module>
+    <module>ca</module>
+    <module>scheduler/orchestrator</module>
     <module>scheduler</module>
-    <module>allocator</module>
-    <module>volumes</module>
-    <module>leader</module>
+    <module>scheduler/allocator</module>
+    <module>scheduler/volumes</module>
+    <module>swarmd/leader</module>
     <module>dispatcher</module>
     <module>agent</module>
-    <module>agent-docker</module>
-    <module>network</module>
-    <module>gossip</module>
-    <module>control-api</module>
-    <module>docker-api</module>
-    <module>web</module>
+    <module>agent/docker</module>
+    <module>agent/network</module>
+    <module>agent/gossip</module>
+    <module>swarmd/control-api</module>
+    <module>swarmd/docker-api</module>
+    <module>swarmd/web</module>
     <module>swarmctl</module>
     <module>swarmd</module>
-    <module>embed</module>
-    <module>junit</module>
-    <module>simulation</module>
-    <module>faults</module>
-    <module>bench</module>
-    <module>interop</module>
-    <module>guides</module>
-    <module>architecture</module>
+    <module>swarmd/embed</module>
+    <module>swarmd/junit</module>
+    <module>swarmd/simulation</module>
+    <module>testing/faults</module>
+    <module>testing/bench</module>
+    <module>testing/interop</module>
+    <module>testing/guides</module>
+    <module>testing/architecture</module>
   </modules>
 
   <properties>
@@ -148,7 +148,7 @@
       <!-- Packages to install, in target/dist. They have start-up caches of their own. -->
       <id>packages</id>
       <modules>
-        <module>packaging</module>
+        <module>swarmd/packaging</module>
       </modules>
       <properties>
         <start-up-cache.skip>true</start-up-cache.skip>

@@ -76,12 +76,12 @@ swarmd_not_built() {
 
 # The jars of one module and what it needs, as a class path without an empty element.
 swarmd_class_path() {
-  local module=$1 jar path=
-  if ! ls "$root/$module/target/$module"-*.jar >/dev/null 2>&1 || [ ! -d "$root/$module/target/lib" ]; then
+  local module=${1##*/} target=$root/$1/target jar path=
+  if ! ls "$target/$module"-*.jar >/dev/null 2>&1 || [ ! -d "$target/lib" ]; then
     swarmd_not_built "$module"
     return 1
   fi
-  for jar in "$root/$module/target/$module"-[0-9]*.jar "$root/$module/target/lib"/*.jar; do
+  for jar in "$target/$module"-[0-9]*.jar "$target/lib"/*.jar; do
     case $jar in *-tests.jar) continue ;; esac
     path=${path:+$path:}$jar
   done

@@ -5,13 +5,13 @@
 
 page=hits_page
 
-# With the docker command line from examples/stack.yml; without it the same two services by swarmctl.
+# With the docker command line from docs/examples/stack.yml; without it the same two services by swarmctl.
 deploy() {
   export CLASSES=$base/classes JAVA
-  "${JAVA%java}javac" -d "$CLASSES" "$root"/examples/*.java
+  "${JAVA%java}javac" -d "$CLASSES" "$root"/docs/examples/*.java
   if apart && has_docker; then
-    plain "$ docker stack deploy --compose-file examples/stack.yml hits"
-    docker_on manager1 stack deploy --resolve-image never --compose-file "$root/examples/stack.yml" hits
+    plain "$ docker stack deploy --compose-file docs/examples/stack.yml hits"
+    docker_on manager1 stack deploy --resolve-image never --compose-file "$root/docs/examples/stack.yml" hits
     return
   fi
   local run="$JAVA,-XX:TieredStopAtLevel=1,-XX:-UsePerfData,-Xmx32m,-cp,$CLASSES"

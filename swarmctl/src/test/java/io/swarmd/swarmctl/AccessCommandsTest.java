@@ -17,6 +17,7 @@ import io.swarmd.api.v1.TestDeploymentResponse;
 import io.swarmd.api.v1.TestedObject;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.PolicyRisks;
+import io.swarmd.testtools.Checkout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The file of the access policy, and its commands (teams sheet, 1.3 and 1.7). */
 class AccessCommandsTest {
 
-  private static final Path EXAMPLE = Path.of("..", "examples", "access.yml");
+  private static final Path EXAMPLE = Checkout.file("docs/examples/access.yml");
 
   @TempDir private Path directory;
   private AccessPolicy stored;

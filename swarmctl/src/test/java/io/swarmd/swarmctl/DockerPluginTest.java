@@ -3,6 +3,7 @@ package io.swarmd.swarmctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.Needs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +38,7 @@ class DockerPluginTest {
     Files.writeString(program, "#!/bin/sh\nexec '" + Path.of(System.getProperty("java.home"), "bin", "java")
         + "' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '" + System.getProperty("java.class.path")
         + "' io.swarmd.swarmctl.SwarmctlMain \"$@\"\n").toFile().setExecutable(true);
-    plugin = Files.copy(Path.of("..", "bin", "docker-deploy"), folder.resolve("docker-deploy"));
+    plugin = Files.copy(Checkout.file("bin/docker-deploy"), folder.resolve("docker-deploy"));
     plugin.toFile().setExecutable(true);
     Files.createDirectories(folder.resolve("config/cli-plugins"));
     Files.createSymbolicLink(folder.resolve("config/cli-plugins/docker-deploy"), plugin);

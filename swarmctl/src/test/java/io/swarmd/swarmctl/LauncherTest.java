@@ -2,6 +2,7 @@ package io.swarmd.swarmctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.testtools.Checkout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ class LauncherTest {
   @CsvSource({"C, C.UTF-8", "POSIX, C.UTF-8", "'', C.UTF-8", "de_DE.ISO-8859-1, de_DE.ISO-8859-1"})
   void argumentsKeepAllCharactersWithoutALocale(String given, String used) throws IOException {
     ProcessBuilder bash = new ProcessBuilder("bash", "-c", ". ./java25.sh; echo \"$LC_ALL\"")
-        .directory(Path.of("..", "bin").toFile());
+        .directory(Checkout.file("bin").toFile());
     bash.environment().keySet().removeIf(name -> name.startsWith("LC_") || name.equals("LANG"));
     bash.environment().put("LC_ALL", given);
     assertThat(new String(bash.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8)).isEqualTo(used + "\n");
@@ -36,7 +37,7 @@ class LauncherTest {
       Files.setLastModifiedTime(Files.createFile(target.resolve(name)), FileTime.fromMillis(name.equals(newest) ? 9000 : 1000));
     }
     ProcessBuilder bash = new ProcessBuilder("bash", "-c", ". ./java25.sh; swarmd_built swarmctl; echo \"${CACHE##*/}\"")
-        .directory(Path.of("..", "bin").toFile());
+        .directory(Checkout.file("bin").toFile());
     bash.environment().put("root", root.toString());
     assertThat(new String(bash.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8)).isEqualTo(cache + "\n");
   }

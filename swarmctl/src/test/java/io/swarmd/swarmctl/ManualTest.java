@@ -2,6 +2,7 @@ package io.swarmd.swarmctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.testtools.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The manual in the docs is up to date with the commands. */
 class ManualTest {
 
-  private static final Path DOCS = Path.of("..", "docs", "swarmctl");
+  private static final Path DOCS = Checkout.file("docs/swarmctl");
 
   @TempDir private Path directory;
 

@@ -38,6 +38,7 @@ import io.swarmd.swarmctl.command.CommandContext;
 import io.swarmd.swarmctl.connection.ApiEndpoint;
 import io.swarmd.swarmctl.connection.Destination;
 import io.swarmd.swarmd.DockerDrivenNode.CommandResult;
+import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.Ports;
 import io.swarmd.testtools.Waits;
 import java.io.ByteArrayOutputStream;
@@ -322,7 +323,7 @@ class LoginTest {
   @CsvSource({"Google, GOOGLE", "Microsoft Entra, ENTRA", "Okta, OKTA", "GitLab, GITLAB", "Authentik, AUTHENTIK",
       "Keycloak, STANDARD", "Dex, STANDARD"})
   void theRecipeOfTheManualWorks(String name, Dialect dialect) throws IOException {
-    String section = Files.readString(Path.of("../docs/login.md")).split("### " + name + "\n", 2)[1];
+    String section = Files.readString(Checkout.file("docs/login.md")).split("### " + name + "\n", 2)[1];
     String recipe = section.split("```(yaml)?\n", 3)[1].replaceFirst("issuer: .*", "issuer: " + provider.issuer())
         .replace("https://gitlab.com", provider.issuer()).replaceFirst("client_id: .*", "client_id: " + FakeProvider.CLIENT_ID);
     String member = dialect == Dialect.GOOGLE ? ALICE : "oidc:shop-devs";

@@ -7,6 +7,7 @@ import io.swarmd.swarmd.dump.Dump;
 import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.leave.CleanCommand;
 import io.swarmd.swarmd.leave.LeaveCommand;
+import io.swarmd.testtools.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
  */
 class ManualTest {
 
-  private static final Path PAGE = Path.of("..", "docs", "swarmd.md");
+  private static final Path PAGE = Checkout.file("docs/swarmd.md");
   /** Each command, by the heading above its flags. */
   private static final Map<String, Object> COMMANDS =
       Map.of("# swarmd", new Options(), "## swarmd leave", new LeaveCommand(), "## swarmd dump", new Dump(),

@@ -8,6 +8,7 @@ import io.swarmd.swarmd.flags.ConfigurationFile;
 import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.leave.CleanCommand;
 import io.swarmd.swarmd.leave.LeaveCommand;
+import io.swarmd.testtools.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class PackagedFilesTest {
 
-  private static final Path FILES = Path.of("..", "packaging", "files");
+  private static final Path FILES = Checkout.file("swarmd/packaging/files");
   private static final Path CONFIGURATION = FILES.resolve("etc/swarmd/swarmd.conf");
   /** Flags that are set for an installed node: docker's commands reach it, and its tasks survive its restart. */
   private static final Set<String> SET = Set.of("--listen-engine-api fd://", "--live-restore");

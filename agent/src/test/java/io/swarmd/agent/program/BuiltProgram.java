@@ -1,5 +1,6 @@
 package io.swarmd.agent.program;
 
+import io.swarmd.testtools.Checkout;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -11,8 +12,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A built program of this project, in {@code bin}; it uses the jar of the module with the same name. Tests run in the directory
- * of their own module.
+ * A built program of this project, in {@code bin}; it uses the jar of the module with the same name.
  *
  * @param root directory of the project
  * @param name such as {@code swarmd}
@@ -20,7 +20,6 @@ import java.util.Locale;
  */
 public record BuiltProgram(Path root, String name, String options) {
 
-  static final Path ROOT = Path.of("").toAbsolutePath().getParent();
   /** Limits its use of memory, because many programs share the machine with the tests. */
   private static final String SMALL = "-XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xmx256m";
   /**
@@ -32,7 +31,7 @@ public record BuiltProgram(Path root, String name, String options) {
 
   /** A program of this version. */
   public BuiltProgram(String name) {
-    this(ROOT, name);
+    this(Checkout.ROOT, name);
   }
 
   public BuiltProgram(Path root, String name) {

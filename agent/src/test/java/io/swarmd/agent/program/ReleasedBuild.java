@@ -3,6 +3,7 @@ package io.swarmd.agent.program;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.swarmd.model.release.Release;
+import io.swarmd.testtools.Checkout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ public final class ReleasedBuild {
 
   /** Skips the test if this copy of the repository does not have the commit. */
   public static BuiltProgram program(Release release, String name) throws IOException, InterruptedException {
-    ProcessBuilder command = new ProcessBuilder(BuiltProgram.ROOT.resolve("bin/build-release").toString(), release.toString());
+    ProcessBuilder command = new ProcessBuilder(Checkout.file("bin/build-release").toString(), release.toString());
     // Surefire passes on the path of the local Maven repository.
     command.environment().put("MAVEN_REPOSITORY", System.getProperty("localRepository", ""));
     Process build = command.redirectErrorStream(true).start();

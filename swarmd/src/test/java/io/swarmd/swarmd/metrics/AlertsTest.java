@@ -2,6 +2,7 @@ package io.swarmd.swarmd.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The example rules for Prometheus and Grafana, evaluated on our metrics. */
 class AlertsTest {
 
-  private static final Path EXAMPLES = Path.of("../examples/monitoring");
+  private static final Path EXAMPLES = Checkout.file("docs/examples/monitoring");
 
   @Test
   @Needs("promtool")

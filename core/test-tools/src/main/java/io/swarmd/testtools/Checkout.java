@@ -1,0 +1,38 @@
+package io.swarmd.testtools;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Finds the repository's files from a test of any module. */
+public final class Checkout {
+
+  /** The top folder. Tests run in their module's folder, which is somewhere below it. */
+  public static final Path ROOT = above(Path.of("").toAbsolutePath());
+
+  private Checkout() {}
+
+  public static Path file(String path) {
+    return ROOT.resolve(path);
+  }
+
+  /** The folders of all modules, as the root pom lists them. */
+  public static List<String> modules() {
+    try {
+      return Pattern.compile("<module>(.*)</module>").matcher(Files.readString(file("pom.xml"))).results()
+          .map(module -> module.group(1)).toList();
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+  }
+
+  private static Path above(Path folder) {
+    if (folder == null) {
+      throw new IllegalStateException("tests must run in a folder of the repository");
+    }
+    return Files.isDirectory(folder.resolve(".mvn")) ? folder : above(folder.getParent());
+  }
+}

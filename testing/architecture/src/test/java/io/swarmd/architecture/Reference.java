@@ -1,0 +1,108 @@
+package io.swarmd.architecture;
+
+import io.swarmd.testtools.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The pages of docs/reference. Those whose file names begin with the same word are about one topic, and no section has
+ * its number twice there.
+ *
+ * @param sections by page: the numbers of its sections, and of the rules in them (7.1 has a rule 7.1.8)
+ * @param scenarios by page of the folder scenarios: the numbers that tests may name
+ */
+record Reference(Map<String, Set<String>> sections, Map<String, Set<String>> scenarios) {
+
+  private static final Path PAGES = Checkout.file("docs/reference");
+  private static final Pattern HEADING = Pattern.compile("#+ ((?:[A-Z]\\d*|\\d+)(?:\\.\\d+)*)\\.? .*");
+  /** A numbered line of a list, or a row of a table that begins with one or several numbers. */
+  private static final Pattern RULE = Pattern.compile("(?:(\\d+)\\. |\\| (\\d[\\w., ]*) \\|).*");
+  private static final String SCENARIOS = "scenarios/";
+
+  static Reference read() throws IOException {
+    Reference reference = new Reference(new HashMap<>(), new HashMap<>());
+    for (String page : pages()) {
+      Set<String> numbers = numbers(Files.readAllLines(PAGES.resolve(page)));
+      if (page.startsWith(SCENARIOS)) {
+        reference.scenarios.put(page.substring(SCENARIOS.length()), numbers);
+      } else {
+        reference.sections.put(page, numbers);
+      }
+    }
+    return reference;
+  }
+
+  /** All pages but the index, as the index names them. */
+  static List<String> pages() throws IOException {
+    try (Stream<Path> files = Files.walk(PAGES)) {
+      return files.filter(Files::isRegularFile).map(file -> PAGES.relativize(file).toString())
+          .filter(page -> !page.equals("README.md")).toList();
+    }
+  }
+
+  static String index() throws IOException {
+    return Files.readString(PAGES.resolve("README.md"));
+  }
+
+  /** The numbers of sections and of the rules in them; those of rules that are in no numbered section stand alone. */
+  private static Set<String> numbers(List<String> lines) {
+    Set<String> numbers = new HashSet<>();
+    String section = "";
+    for (String line : lines) {
+      Matcher heading = HEADING.matcher(line);
+      Matcher rule = RULE.matcher(line);
+      if (heading.matches()) {
+        section = heading.group(1);
+        numbers.add(section);
+      } else if (rule.matches()) {
+        String named = rule.group(1) == null ? rule.group(2) : rule.group(1);
+        for (String number : named.split(", ")) {
+          numbers.add(section.isEmpty() || number.startsWith(section + ".") ? number : section + "." + number);
+        }
+      }
+    }
+    return numbers;
+  }
+
+  boolean hasTopic(String topic) {
+    return sections.keySet().stream().anyMatch(page -> isAbout(page, topic));
+  }
+
+  /** Tags and comments may write a topic with hyphens or without: takeover, take-over. */
+  private static boolean isAbout(String page, String topic) {
+    return page.replace("-", "").startsWith(topic.replace("-", ""));
+  }
+
+  /** Whether there is a section or rule of one of these numbers. */
+  boolean hasSection(String topic, String... numbers) {
+    return has(sections, topic, numbers);
+  }
+
+  boolean hasScenario(String topic, String number) {
+    return has(scenarios, topic, number);
+  }
+
+  /** The scenarios that a tag names, each as its page and its number. */
+  Stream<String> scenariosOf(String topic, String number) {
+    return scenarios.keySet().stream().filter(page -> isAbout(page, topic)).map(page -> page + " " + number);
+  }
+
+  Stream<String> allScenarios() {
+    return scenarios.entrySet().stream().flatMap(page -> page.getValue().stream().map(number -> page.getKey() + " " + number));
+  }
+
+  private static boolean has(Map<String, Set<String>> byPage, String topic, String... numbers) {
+    return byPage.entrySet().stream().filter(page -> isAbout(page.getKey(), topic))
+        .anyMatch(page -> Arrays.stream(numbers).anyMatch(page.getValue()::contains));
+  }
+}

@@ -1,0 +1,62 @@
+package io.swarmd.architecture.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.model.release.NewLabel;
+import io.swarmd.model.release.Release;
+import io.swarmd.testtools.Checkout;
+import io.swarmd.testtools.Released;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The calls, fields and artifact ids of each release are still there, and each label says which release has added it. */
+class ReleasedNamesTest {
+
+  private static final Path ROOT = Checkout.ROOT;
+  /** These are no labels of services. */
+  private static final Set<String> OF_NODES = Set.of("swarmd.relay");
+
+  @ParameterizedTest
+  @MethodSource(Released.EACH)
+  void everyCallAndFieldHasItsNameNumberAndType(Release release) throws IOException, ReflectiveOperationException {
+    Set<String> today = Set.copyOf(WireLines.of(ROOT, getClass().getClassLoader()));
+    assertThat(Released.lines(release, "wire").stream().filter(line -> !today.contains(line))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource(Released.EACH)
+  void everyArtifactIdIsBuiltOrRelocated(Release release) throws IOException {
+    Map<String, String> targets = new HashMap<>();
+    for (String module : Checkout.modules()) {
+      String pom = Files.readString(ROOT.resolve(module).resolve("pom.xml"));
+      String id = all("(?m)^  <artifactId>(.*)</artifactId>", pom).getFirst();
+      targets.put(id, all("<relocation>\\s*<artifactId>(.*)</artifactId>", pom).stream().findFirst().orElse(id));
+    }
+    assertThat(Released.lines(release, "artifacts")).as("add a pom to swarmd/bom/relocated").isSubsetOf(targets.keySet());
+    assertThat(targets.values()).isSubsetOf(targets.keySet());
+  }
+
+  @Test
+  void everyLabelSaysFromWhichReleaseItCounts() throws IOException {
+    Map<String, Release> declared = NewLabel.ALL.stream().collect(Collectors.toMap(NewLabel::name, NewLabel::since));
+    List<String> documented = all("`(swarmd\\.[a-z.-]*[a-z])`", Files.readString(ROOT.resolve("docs/labels.md")));
+    assertThat(documented).containsAll(declared.keySet()).filteredOn(label -> !OF_NODES.contains(label)).allSatisfy(label ->
+        assertThat(declared.getOrDefault(label, Release.FIRST)).as("the release of %s in NewLabel", label)
+            .isEqualTo(Release.released().stream().filter(release -> Released.lines(release, "labels").contains(label))
+                .findFirst().orElse(Release.CURRENT)));
+  }
+
+  private static List<String> all(String pattern, String text) {
+    return Pattern.compile(pattern).matcher(text).results().map(found -> found.group(1)).toList();
+  }
+}

@@ -1,0 +1,44 @@
+package io.swarmd.architecture.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.testtools.Checkout;
+import io.swarmd.testtools.Needs;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code bin/version} in a repository of its own, judged by dpkg. */
+@Needs({"git", "dpkg"})
+class VersionTest {
+
+  @TempDir
+  private Path folder;
+
+  private String run(String script) throws IOException, InterruptedException {
+    Process shell = new ProcessBuilder("bash", "-ec", script, "test", Checkout.ROOT.toString())
+        .directory(folder.toFile()).redirectErrorStream(true).start();
+    String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    assertThat(shell.waitFor()).as(output).isZero();
+    return output;
+  }
+
+  private String commitAt(String time) throws IOException, InterruptedException {
+    return run("GIT_COMMITTER_DATE=" + time + " git -c user.name=test -c user.email=test@example.com commit -q"
+        + " --allow-empty -m x; TZ=Asia/Tokyo bin/version");
+  }
+
+  @Test
+  void aLaterCommitHasAHigherVersionAlsoInAnArchive() throws IOException, InterruptedException {
+    assertThat(run("mkdir bin; cp $1/bin/version bin; cp $1/pom.xml $1/.gitattributes .; bin/version")).endsWith("-SNAPSHOT");
+    run("git init -q; git add .");
+    String earlier = commitAt("2027-01-05T23:59:59Z");
+    String later = commitAt("2027-01-05T19:00:07-05:00");
+
+    assertThat(later).endsWith(".20270106.000007");
+    run("dpkg --compare-versions 0.1.0~SNAPSHOT lt " + earlier + "; dpkg --compare-versions " + earlier + " lt " + later);
+    assertThat(run("mkdir archive; git archive HEAD | tar -xm -C archive; archive/bin/version")).isEqualTo(later);
+  }
+}

@@ -1,0 +1,128 @@
+package io.swarmd.faults.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.swarmd.agent.engine.Output;
+import io.swarmd.testtools.Checkout;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * A Debian machine of {@code swarmd/packaging/test/machines}.
+ *
+ * @param settings the variables of that script
+ */
+record Machine(int number, Map<String, String> settings) {
+
+  static final Path ROOT = Checkout.ROOT;
+  static final String NO_DOCKER = "docker.socket docker.service containerd.service";
+  static final Duration PATIENCE = Duration.ofMinutes(3);
+
+  /** Makes the disk image if there is none, and ends the machines of an earlier run. */
+  static void prepare() {
+    assumeTrue(execute(script("possible")).succeeded(), "machines need root, loop devices and cgroup v2");
+    execute(script("build")).orFail();
+    endAll();
+  }
+
+  static void endAll() {
+    execute(script("down"));
+  }
+
+  private static Output execute(ProcessBuilder command) {
+    return execute(command, new byte[0]);
+  }
+
+  /** The limit suits the slowest command: building the image, or installing under emulation. */
+  private static Output execute(ProcessBuilder command, byte[] input) {
+    return Output.of(command, input, Duration.ofMinutes(15));
+  }
+
+  static ProcessBuilder script(String... arguments) {
+    return new ProcessBuilder(
+        Stream.concat(Stream.of(ROOT.resolve("swarmd/packaging/test/machines").toString()), Stream.of(arguments)).toList());
+  }
+
+  /** Packs a built checkout. */
+  static Path deb(Path checkout, String name) {
+    Path file = ROOT.resolve("target/machines").resolve(name + ".deb");
+    execute(new ProcessBuilder(ROOT.resolve("swarmd/packaging/test/quick-deb").toString(), checkout.toString(), file.toString()))
+        .orFail();
+    return file;
+  }
+
+  String address() {
+    return "198.51.100." + (number + 1);
+  }
+
+  private ProcessBuilder command(String verb, String... arguments) {
+    ProcessBuilder builder = script(Stream.concat(Stream.of(verb, "" + number), Stream.of(arguments)).toArray(String[]::new));
+    builder.environment().putAll(settings);
+    return builder;
+  }
+
+  void switchOn() {
+    execute(command("up")).orFail();
+  }
+
+  void cutPower() {
+    execute(command("off")).orFail();
+  }
+
+  void reboot() {
+    execute(command("reboot")).orFail();
+  }
+
+  /** Runs a script as root; it ends at the first command that fails. */
+  Output attempt(String script) {
+    return execute(command("on", "bash", "-es"), ("{\n" + script + "\n} < /dev/null").getBytes(StandardCharsets.UTF_8));
+  }
+
+  String run(String script) {
+    Output output = attempt(script);
+    assertThat(output.succeeded()).as("on m%d: %s%n%s", number, script, output.text()).isTrue();
+    return output.text().strip();
+  }
+
+  void awaitSuccess(String script, Duration limit) {
+    await().atMost(limit).pollInSameThread().pollInterval(Duration.ofMillis(500)).untilAsserted(() -> run(script));
+  }
+
+  void awaitSuccess(String script) {
+    awaitSuccess(script, PATIENCE);
+  }
+
+  void install(Path deb) {
+    try {
+      execute(command("on", "cat > /root/swarmd.deb"), Files.readAllBytes(deb)).orFail();
+    } catch (IOException unread) {
+      throw new UncheckedIOException(unread);
+    }
+    run("DEBIAN_FRONTEND=noninteractive apt-get install -y -qq /root/swarmd.deb; rm /root/swarmd.deb");
+  }
+
+  /** Calls a port of this machine from outside. */
+  Output call(int port) {
+    return execute(script("switch", "curl", "-sSf", "-m", "3", address() + ":" + port));
+  }
+
+  void awaitAnswer(int port, Duration limit) {
+    await().atMost(limit).pollInSameThread().untilAsserted(() -> {
+      Output answer = call(port);
+      assertThat(answer.succeeded()).as("port %d of m%d: %s", port, number, answer.text()).isTrue();
+    });
+  }
+
+  /** What swarmd has logged since the machine started. */
+  String log() {
+    return attempt("journalctl -b -u swarmd -o cat").text();
+  }
+}
