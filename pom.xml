@@ -15,7 +15,7 @@
 
   <modules>
     <module>swarmd/bom</module>
-    <module>swarmd/bom/relocated/ca</module>
+    <module>swarmd/bom/relocated/admission</module>
     <module>swarmd/bom/relocated/membership</module>
     <module>swarmd/bom/relocated/simulation</module>
     <module>swarmd/bom/relocated/takeover</module>

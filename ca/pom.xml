@@ -6,7 +6,7 @@
     <artifactId>swarmd-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>admission</artifactId>
+  <artifactId>ca</artifactId>
   <description>Who is in the cluster: certificates, managers that join and leave, roles.</description>
 
   <dependencies>

@@ -25,7 +25,7 @@
     </dependency>
     <dependency>
       <groupId>io.swarmd</groupId>
-      <artifactId>admission</artifactId>
+      <artifactId>ca</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

@@ -13,7 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>io.swarmd</groupId>
-      <artifactId>admission</artifactId>
+      <artifactId>ca</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

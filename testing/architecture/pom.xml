@@ -125,7 +125,7 @@
     </dependency>
     <dependency>
       <groupId>io.swarmd</groupId>
-      <artifactId>admission</artifactId>
+      <artifactId>ca</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

@@ -9,11 +9,11 @@
   </parent>
   <artifactId>membership</artifactId>
   <packaging>pom</packaging>
-  <description>A released artifact id. Its classes are in admission now.</description>
+  <description>A released artifact id. Its classes are in ca now.</description>
 
   <distributionManagement>
     <relocation>
-      <artifactId>admission</artifactId>
+      <artifactId>ca</artifactId>
     </relocation>
   </distributionManagement>
 </project>

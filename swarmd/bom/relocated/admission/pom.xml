@@ -7,13 +7,13 @@
     <version>0.1.0-SNAPSHOT</version>
     <relativePath>../..</relativePath>
   </parent>
-  <artifactId>ca</artifactId>
+  <artifactId>admission</artifactId>
   <packaging>pom</packaging>
-  <description>A released artifact id. Its classes are in admission now.</description>
+  <description>A released artifact id. Its classes are in ca now.</description>
 
   <distributionManagement>
     <relocation>
-      <artifactId>admission</artifactId>
+      <artifactId>ca</artifactId>
     </relocation>
   </distributionManagement>
 </project>
