@@ -51,13 +51,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.swarmd</groupId>
-      <artifactId>agent</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-inprocess</artifactId>
       <scope>test</scope>

@@ -145,13 +145,6 @@
     </dependency>
     <dependency>
       <groupId>io.swarmd</groupId>
-      <artifactId>agent</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.swarmd</groupId>
       <artifactId>csi</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

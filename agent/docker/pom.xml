@@ -43,13 +43,6 @@
     </dependency>
     <dependency>
       <groupId>io.swarmd</groupId>
-      <artifactId>agent</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.swarmd</groupId>
       <artifactId>test-tools</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -37,12 +37,6 @@
     </dependency>
     <dependency>
       <groupId>io.swarmd</groupId>
-      <artifactId>agent</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-    </dependency>
-    <dependency>
-      <groupId>io.swarmd</groupId>
       <artifactId>identity</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

@@ -2,12 +2,12 @@ package io.swarmd.swarmctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.agent.engine.Engine;
-import io.swarmd.agent.engine.EngineImage;
-import io.swarmd.agent.engine.Folder;
-import io.swarmd.agent.engine.Machine;
 import io.swarmd.swarmctl.command.CommandContext;
 import io.swarmd.swarmctl.connection.SocketConnection;
+import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.EngineImage;
+import io.swarmd.testtools.engine.Folder;
+import io.swarmd.testtools.engine.Machine;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
-import io.swarmd.agent.program.BuiltProgram;
 import io.swarmd.api.Cluster;
 import io.swarmd.api.ControlGrpc;
 import io.swarmd.api.Driver;
@@ -24,6 +23,7 @@ import io.swarmd.api.Resources;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.swarmctl.connection.SocketConnection;
+import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,13 +4,13 @@ import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Engine;
-import io.swarmd.agent.engine.EngineImage;
-import io.swarmd.agent.engine.Folder;
-import io.swarmd.agent.engine.Machine;
-import io.swarmd.agent.engine.Output;
 import io.swarmd.dockerapi.http.UnixRequest;
 import io.swarmd.swarmd.DockerDrivenNode.CommandResult;
+import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.EngineImage;
+import io.swarmd.testtools.engine.Folder;
+import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

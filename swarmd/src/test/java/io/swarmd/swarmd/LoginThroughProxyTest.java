@@ -4,11 +4,11 @@ import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Output;
-import io.swarmd.agent.program.BuiltProgram;
 import io.swarmd.dockerapi.login.FakeProvider;
 import io.swarmd.testtools.Ports;
 import io.swarmd.testtools.Tools;
+import io.swarmd.testtools.engine.Output;
+import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.StatusRuntimeException;
-import io.swarmd.agent.program.BuiltProgram;
 import io.swarmd.api.JoinTokens;
 import io.swarmd.api.ListClustersRequest;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.RaftMemberStatus;
+import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -12,40 +12,40 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.stream.Stream;
 
-/** The floors of the house: who may know whom (docs/architecture.md). */
+/** Which folder may use which (docs/architecture.md). Dependencies point down, and none runs between the parts. */
 @ArchTag("longer")
 @AnalyzeClasses(packages = "io.swarmd", importOptions = ImportOption.DoNotIncludeTests.class)
 class LayeringTest {
 
-  private static final String[] FLOOR_3 = {
-    "orchestrator", "scheduler", "allocator", "dispatcher", "ca", "membership", "raftstore", "agent", "swarmctl", "gossip",
-    "volumes"
+  /** The packages in the folders between {@code core/} and {@code swarmd/}: the parts. */
+  private static final String[] PARTS = {
+    "orchestrator", "scheduler", "allocator", "volumes", "dispatcher", "ca", "membership", "raftstore", "agent", "gossip",
+    "swarmctl"
   };
 
   private static String[] packagesOf(Stream<String> parts) {
     return parts.map(part -> "io.swarmd." + part + "..").toArray(String[]::new);
   }
 
-  private static ArchRule floor3PartKnowsNoOther(String part) {
+  private static ArchRule knowsNoOtherPart(String part) {
     return noClasses().that().resideInAPackage("io.swarmd." + part + "..")
         .should().dependOnClassesThat().resideInAnyPackage(
-            packagesOf(Stream.concat(Stream.of(FLOOR_3), Stream.of("controlapi", "leader", "swarmd", "takeover"))
+            packagesOf(Stream.concat(Stream.of(PARTS), Stream.of("controlapi", "leader", "swarmd", "takeover"))
                 .filter(p -> !p.equals(part))))
-        .because("parts of floor 3 never import each other, nor what lies above")
-        .allowEmptyShould(true);
+        .because("scheduler/, dispatcher/, ca/, raft-store/, agent/ and swarmctl/ use neither each other nor swarmd/");
   }
 
-  @ArchTest static final ArchRule orchestrator = floor3PartKnowsNoOther("orchestrator");
-  @ArchTest static final ArchRule scheduler = floor3PartKnowsNoOther("scheduler");
-  @ArchTest static final ArchRule allocator = floor3PartKnowsNoOther("allocator");
-  @ArchTest static final ArchRule dispatcher = floor3PartKnowsNoOther("dispatcher");
-  @ArchTest static final ArchRule ca = floor3PartKnowsNoOther("ca");
-  @ArchTest static final ArchRule membership = floor3PartKnowsNoOther("membership");
-  @ArchTest static final ArchRule raftStore = floor3PartKnowsNoOther("raftstore");
-  @ArchTest static final ArchRule agent = floor3PartKnowsNoOther("agent");
-  @ArchTest static final ArchRule swarmctl = floor3PartKnowsNoOther("swarmctl");
-  @ArchTest static final ArchRule gossip = floor3PartKnowsNoOther("gossip");
-  @ArchTest static final ArchRule volumes = floor3PartKnowsNoOther("volumes");
+  @ArchTest static final ArchRule orchestrator = knowsNoOtherPart("orchestrator");
+  @ArchTest static final ArchRule scheduler = knowsNoOtherPart("scheduler");
+  @ArchTest static final ArchRule allocator = knowsNoOtherPart("allocator");
+  @ArchTest static final ArchRule dispatcher = knowsNoOtherPart("dispatcher");
+  @ArchTest static final ArchRule ca = knowsNoOtherPart("ca");
+  @ArchTest static final ArchRule membership = knowsNoOtherPart("membership");
+  @ArchTest static final ArchRule raftStore = knowsNoOtherPart("raftstore");
+  @ArchTest static final ArchRule agent = knowsNoOtherPart("agent");
+  @ArchTest static final ArchRule swarmctl = knowsNoOtherPart("swarmctl");
+  @ArchTest static final ArchRule gossip = knowsNoOtherPart("gossip");
+  @ArchTest static final ArchRule volumes = knowsNoOtherPart("volumes");
 
   @ArchTest static final ArchRule gossipNeedsNothingOfTheCluster =
       noClasses().that().resideInAPackage("io.swarmd.gossip..")
@@ -55,23 +55,21 @@ class LayeringTest {
   @ArchTest static final ArchRule takeOverYieldsWhatABackupDoes =
       noClasses().that().resideInAPackage("io.swarmd.takeover..")
           .should().dependOnClassesThat().resideInAnyPackage(packagesOf(
-              Stream.concat(Stream.of(FLOOR_3), Stream.of("controlapi", "swarmd")).filter(p -> !p.equals("raftstore"))));
+              Stream.concat(Stream.of(PARTS), Stream.of("controlapi", "swarmd")).filter(p -> !p.equals("raftstore"))));
 
-  @ArchTest static final ArchRule controlApiKnowsNoFloor3 =
+  @ArchTest static final ArchRule controlApiKnowsNoPart =
       noClasses().that().resideInAPackage("io.swarmd.controlapi..")
-          .should().dependOnClassesThat().resideInAnyPackage(packagesOf(Stream.concat(Stream.of(FLOOR_3), Stream.of("swarmd"))))
-          .allowEmptyShould(true);
+          .should().dependOnClassesThat().resideInAnyPackage(packagesOf(Stream.concat(Stream.of(PARTS), Stream.of("swarmd"))));
 
   @ArchTest static final ArchRule dockerApiAndWebKnowTheWireOnly =
       noClasses().that().resideInAnyPackage("io.swarmd.dockerapi..", "io.swarmd.web..")
           .should().dependOnClassesThat().resideInAnyPackage(packagesOf(
-              Stream.concat(Stream.of(FLOOR_3), Stream.of("controlapi", "swarmd", "store", "identity"))))
+              Stream.concat(Stream.of(PARTS), Stream.of("controlapi", "swarmd", "store", "identity"))))
           .because("they reach the cluster by a channel, as any client does");
 
   @ArchTest static final ArchRule agentAndSwarmctlNeverSeeTheStore =
       noClasses().that().resideInAnyPackage("io.swarmd.agent..", "io.swarmd.swarmctl..")
-          .should().dependOnClassesThat().resideInAPackage("io.swarmd.store..")
-          .allowEmptyShould(true);
+          .should().dependOnClassesThat().resideInAPackage("io.swarmd.store..");
 
   @ArchTest static final ArchRule onlyRaftStoreKnowsRatis =
       noClasses().that().resideOutsideOfPackage("io.swarmd.raftstore..")
@@ -86,25 +84,25 @@ class LayeringTest {
       noClasses().that().resideOutsideOfPackages(PromisedApiTest.PROGRAMS)
           .should().dependOnClassesThat().resideInAnyPackage(PromisedApiTest.PROGRAMS);
 
-  @ArchTest static final ArchRule theNetworkKnowsOnlyTheAgentsHalfOfTheHouse =
+  @ArchTest static final ArchRule theNetworkKnowsNoPartButTheAgent =
       noClasses().that().resideInAPackage("io.swarmd.network..")
           .should().dependOnClassesThat().resideInAnyPackage(packagesOf(
-              Stream.concat(Stream.of(FLOOR_3), Stream.of("controlapi", "swarmd", "store")).filter(p -> !p.equals("agent"))))
+              Stream.concat(Stream.of(PARTS), Stream.of("controlapi", "swarmd", "store")).filter(p -> !p.equals("agent"))))
           .because("it serves the executors of one node and hears of the cluster by messages only");
 
   @ArchTest static final ArchRule onlyRaftStoreAndAgentKnowRocksDb =
       noClasses().that().resideOutsideOfPackages("io.swarmd.raftstore..", "io.swarmd.agent..")
           .should().dependOnClassesThat().resideInAPackage("org.rocksdb..");
 
-  @ArchTest static final ArchRule floor2KnowsOnlyFloor1AndItself =
+  @ArchTest static final ArchRule coreKnowsOnlyProtoAndItself =
       noClasses().that().resideInAnyPackage("io.swarmd.store..", "io.swarmd.identity..", "io.swarmd.model..")
           .should().dependOnClassesThat().resideInAnyPackage(
-              packagesOf(Stream.concat(Stream.of(FLOOR_3), Stream.of("controlapi", "swarmd"))));
+              packagesOf(Stream.concat(Stream.of(PARTS), Stream.of("controlapi", "swarmd"))));
 
   @ArchTest static final ArchRule storageDriversAreCalledWithoutTheCluster =
       noClasses().that().resideInAPackage("io.swarmd.csi..")
           .should().dependOnClassesThat().resideInAnyPackage(packagesOf(
-              Stream.concat(Stream.of(FLOOR_3), Stream.of("controlapi", "swarmd", "store", "identity"))))
+              Stream.concat(Stream.of(PARTS), Stream.of("controlapi", "swarmd", "store", "identity"))))
           .because("managers and agents both use it");
 
   @ArchTest static final ArchRule composeKnowsNoOther =
@@ -144,8 +142,7 @@ class LayeringTest {
           .should().callMethod(System.class, "currentTimeMillis")
           .orShould().callMethod(System.class, "nanoTime")
           .orShould().callMethod(java.time.Instant.class, "now")
-          .orShould().dependOnClassesThat().haveFullyQualifiedName("java.util.concurrent.ThreadLocalRandom")
-          .allowEmptyShould(true);
+          .orShould().dependOnClassesThat().haveFullyQualifiedName("java.util.concurrent.ThreadLocalRandom");
 
   @ArchTest static final ArchRule packagesAreFreeOfCycles =
       slices().matching("io.swarmd.(*)..").should().beFreeOfCycles();

@@ -2,7 +2,6 @@ package io.swarmd.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.agent.program.BuiltProgram;
 import io.swarmd.faults.check.HistoryChecker;
 import io.swarmd.faults.check.Violation;
 import io.swarmd.faults.client.Workload;
@@ -12,6 +11,7 @@ import io.swarmd.faults.cluster.Polling;
 import io.swarmd.faults.fault.Fault;
 import io.swarmd.faults.fault.Outages;
 import io.swarmd.faults.history.History;
+import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,9 +3,9 @@ package io.swarmd.faults;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.agent.program.BuiltProgram;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.Ports;
+import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,6 @@ package io.swarmd.faults;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.swarmd.agent.program.BuiltProgram;
-import io.swarmd.agent.program.ReleasedBuild;
 import io.swarmd.faults.check.Violation;
 import io.swarmd.faults.cluster.ManagerProcess;
 import io.swarmd.faults.fault.Fault;
@@ -12,6 +10,8 @@ import io.swarmd.faults.fault.ProcessFaults;
 import io.swarmd.faults.history.History;
 import io.swarmd.model.release.Release;
 import io.swarmd.testtools.Released;
+import io.swarmd.testtools.program.BuiltProgram;
+import io.swarmd.testtools.program.ReleasedBuild;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

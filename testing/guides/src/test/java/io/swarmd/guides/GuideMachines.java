@@ -1,14 +1,14 @@
 package io.swarmd.guides;
 
-import io.swarmd.agent.engine.Engine;
-import io.swarmd.agent.engine.EngineImage;
-import io.swarmd.agent.engine.Folder;
-import io.swarmd.agent.engine.Lan;
-import io.swarmd.agent.engine.Machine;
-import io.swarmd.agent.program.BuiltProgram;
 import io.swarmd.csi.folders.FolderDriver;
 import io.swarmd.csi.folders.FolderDriver.Settings;
 import io.swarmd.csi.folders.FolderStore;
+import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.EngineImage;
+import io.swarmd.testtools.engine.Folder;
+import io.swarmd.testtools.engine.Lan;
+import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

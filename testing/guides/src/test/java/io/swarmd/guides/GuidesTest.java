@@ -3,8 +3,8 @@ package io.swarmd.guides;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.swarmd.agent.engine.Machine;
 import io.swarmd.testtools.Checkout;
+import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

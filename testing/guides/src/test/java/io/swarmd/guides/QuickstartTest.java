@@ -4,7 +4,7 @@ import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.swarmd.agent.program.BuiltProgram;
+import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;

@@ -3,13 +3,13 @@ package io.swarmd.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Engine;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.identity.certificate.CertificateChain;
 import io.swarmd.interop.stack.Restarts;
+import io.swarmd.testtools.engine.Engine;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.security.cert.X509Certificate;

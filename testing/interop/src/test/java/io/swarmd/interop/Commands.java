@@ -1,6 +1,6 @@
 package io.swarmd.interop;
 
-import io.swarmd.agent.engine.Output;
+import io.swarmd.testtools.engine.Output;
 import java.util.function.Supplier;
 
 /** Treats the answers that commands give on a busy machine as a user would. */

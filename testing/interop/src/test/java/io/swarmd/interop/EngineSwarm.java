@@ -2,12 +2,12 @@ package io.swarmd.interop;
 
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Engine;
-import io.swarmd.agent.engine.EngineImage;
-import io.swarmd.agent.engine.Folder;
-import io.swarmd.agent.engine.Lan;
-import io.swarmd.agent.engine.Machine;
-import io.swarmd.agent.engine.Output;
+import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.EngineImage;
+import io.swarmd.testtools.engine.Folder;
+import io.swarmd.testtools.engine.Lan;
+import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

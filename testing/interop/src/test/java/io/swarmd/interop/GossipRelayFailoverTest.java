@@ -3,7 +3,7 @@ package io.swarmd.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Machine;
+import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

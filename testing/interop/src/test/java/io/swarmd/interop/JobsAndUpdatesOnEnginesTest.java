@@ -3,10 +3,10 @@ package io.swarmd.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.EngineImage;
-import io.swarmd.agent.engine.Output;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.testtools.engine.EngineImage;
+import io.swarmd.testtools.engine.Output;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -3,12 +3,12 @@ package io.swarmd.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Machine;
-import io.swarmd.agent.engine.Output;
 import io.swarmd.api.EndpointSpec.ResolutionMode;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.PortConfig.PublishMode;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.swarmd.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Engine;
-import io.swarmd.agent.engine.Machine;
-import io.swarmd.agent.program.BuiltProgram;
+import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package io.swarmd.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Machine;
-import io.swarmd.agent.program.BuiltProgram;
+import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

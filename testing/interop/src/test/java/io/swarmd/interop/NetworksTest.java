@@ -3,8 +3,6 @@ package io.swarmd.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Engine;
-import io.swarmd.agent.engine.EngineImage;
 import io.swarmd.api.CreateNetworkRequest;
 import io.swarmd.api.EndpointSpec;
 import io.swarmd.api.ListTasksRequest;
@@ -15,6 +13,8 @@ import io.swarmd.api.Node;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
+import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.EngineImage;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,7 @@
 package io.swarmd.interop;
 
-import io.swarmd.agent.engine.EngineImage;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.testtools.engine.EngineImage;
 import java.util.List;
 
 /** Creates the specs of test services. */

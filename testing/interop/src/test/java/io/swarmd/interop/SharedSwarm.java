@@ -1,6 +1,6 @@
 package io.swarmd.interop;
 
-import io.swarmd.agent.engine.Machine;
+import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.junit.jupiter.api.extension.AfterAllCallback;

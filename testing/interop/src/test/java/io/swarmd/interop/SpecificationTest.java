@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.BoolValue;
-import io.swarmd.agent.engine.Engine;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.testtools.engine.Engine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.swarmd.interop;
 
 import io.grpc.ManagedChannel;
-import io.swarmd.agent.engine.Engine;
-import io.swarmd.agent.engine.EngineImage;
-import io.swarmd.agent.engine.Folder;
-import io.swarmd.agent.engine.Lan;
-import io.swarmd.agent.engine.Machine;
 import io.swarmd.identity.transport.ControlSocket;
+import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.EngineImage;
+import io.swarmd.testtools.engine.Folder;
+import io.swarmd.testtools.engine.Lan;
+import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

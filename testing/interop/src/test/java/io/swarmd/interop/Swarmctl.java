@@ -1,9 +1,9 @@
 package io.swarmd.interop;
 
 import io.grpc.Channel;
-import io.swarmd.agent.engine.Output;
 import io.swarmd.swarmctl.SwarmctlMain;
 import io.swarmd.swarmctl.command.CommandContext;
+import io.swarmd.testtools.engine.Output;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -3,11 +3,11 @@ package io.swarmd.interop;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
-import io.swarmd.agent.engine.Daemon;
-import io.swarmd.agent.engine.Machine;
-import io.swarmd.agent.engine.Output;
-import io.swarmd.agent.program.BuiltProgram;
 import io.swarmd.identity.transport.ControlSocket;
+import io.swarmd.testtools.engine.Daemon;
+import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.engine.Output;
+import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Duration;
-import io.swarmd.agent.engine.Engine;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.GlobalService;
 import io.swarmd.api.HealthConfig;
@@ -12,6 +11,7 @@ import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.testtools.engine.Engine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.swarmd.interop;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.agent.engine.Engine;
-import io.swarmd.agent.engine.Machine;
 import io.swarmd.api.Task;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.swarmd.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.EngineImage;
 import io.swarmd.api.Task;
 import io.swarmd.model.container.TaskGpus;
+import io.swarmd.testtools.engine.EngineImage;
 import java.util.List;
 import java.util.function.BiFunction;
 

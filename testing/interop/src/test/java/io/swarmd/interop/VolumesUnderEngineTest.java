@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.swarmd.agent.engine.Daemon;
-import io.swarmd.agent.engine.Engine;
-import io.swarmd.agent.engine.Folder;
 import io.swarmd.api.Task;
 import io.swarmd.csi.folders.FolderDriver;
 import io.swarmd.csi.folders.FolderDriver.Settings;
 import io.swarmd.csi.folders.FolderPlugin;
 import io.swarmd.csi.folders.FolderStore;
 import io.swarmd.interop.stack.Restarts;
+import io.swarmd.testtools.engine.Daemon;
+import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.Folder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

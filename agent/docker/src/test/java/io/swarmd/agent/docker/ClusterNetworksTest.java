@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.swarmd.agent.docker.plugin.FakeNetworks;
-import io.swarmd.agent.engine.EngineImage;
-import io.swarmd.agent.engine.Output;
 import io.swarmd.agent.network.ContainerNetwork;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
+import io.swarmd.testtools.engine.EngineImage;
+import io.swarmd.testtools.engine.Output;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

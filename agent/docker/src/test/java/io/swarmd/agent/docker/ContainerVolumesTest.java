@@ -2,7 +2,6 @@ package io.swarmd.agent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.agent.engine.Output;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
@@ -12,6 +11,7 @@ import io.swarmd.api.VolumeAttachment;
 import io.swarmd.api.v1.DriverAnswer;
 import io.swarmd.api.v1.DriverCall;
 import io.swarmd.csi.NodeStorage;
+import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

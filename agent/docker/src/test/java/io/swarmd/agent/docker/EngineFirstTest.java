@@ -3,9 +3,9 @@ package io.swarmd.agent.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.EngineImage;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.testtools.engine.EngineImage;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

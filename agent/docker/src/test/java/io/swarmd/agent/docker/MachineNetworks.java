@@ -1,8 +1,8 @@
 package io.swarmd.agent.docker;
 
 import io.swarmd.agent.docker.plugin.FakeNetworks;
-import io.swarmd.agent.engine.Machine;
 import io.swarmd.agent.network.ContainerEndpoint;
+import io.swarmd.testtools.engine.Machine;
 import java.util.concurrent.CompletableFuture;
 
 /** Networks within one machine: a bridge for each, without rules in the containers' namespaces. */

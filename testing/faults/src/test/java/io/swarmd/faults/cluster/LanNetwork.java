@@ -1,7 +1,7 @@
 package io.swarmd.faults.cluster;
 
-import io.swarmd.agent.engine.Lan;
-import io.swarmd.agent.engine.Machine;
+import io.swarmd.testtools.engine.Lan;
+import io.swarmd.testtools.engine.Machine;
 import java.util.List;
 import java.util.stream.IntStream;
 

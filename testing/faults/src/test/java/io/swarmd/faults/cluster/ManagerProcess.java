@@ -2,11 +2,11 @@ package io.swarmd.faults.cluster;
 
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.swarmd.agent.program.BuiltProgram;
 import io.swarmd.api.v1.DescribeReplicaRequest;
 import io.swarmd.api.v1.DescribeReplicaResponse;
 import io.swarmd.api.v1.ReplicaGrpc;
 import io.swarmd.identity.transport.ControlSocket;
+import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -3,7 +3,6 @@ package io.swarmd.faults.cluster;
 import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 
 import io.grpc.StatusRuntimeException;
-import io.swarmd.agent.program.BuiltProgram;
 import io.swarmd.api.Cluster;
 import io.swarmd.api.ControlGrpc;
 import io.swarmd.api.JoinTokens;
@@ -12,6 +11,7 @@ import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.RaftMemberStatus;
 import io.swarmd.api.v1.DescribeReplicaResponse;
 import io.swarmd.testtools.CallDeadline;
+import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

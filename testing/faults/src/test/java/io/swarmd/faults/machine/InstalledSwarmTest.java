@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.swarmd.agent.engine.Output;
-import io.swarmd.agent.program.ReleasedBuild;
 import io.swarmd.model.release.Release;
 import io.swarmd.testtools.Needs;
+import io.swarmd.testtools.engine.Output;
+import io.swarmd.testtools.program.ReleasedBuild;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

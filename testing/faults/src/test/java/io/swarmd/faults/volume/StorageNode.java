@@ -1,13 +1,13 @@
 package io.swarmd.faults.volume;
 
-import io.swarmd.agent.engine.Daemon;
-import io.swarmd.agent.engine.Lan;
-import io.swarmd.agent.engine.Machine;
-import io.swarmd.agent.program.BuiltProgram;
 import io.swarmd.api.JoinTokens;
 import io.swarmd.csi.folders.FolderDriver;
 import io.swarmd.csi.folders.FolderDriver.Settings;
 import io.swarmd.csi.folders.FolderStore;
+import io.swarmd.testtools.engine.Daemon;
+import io.swarmd.testtools.engine.Lan;
+import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,8 +2,6 @@ package io.swarmd.faults.volume;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
-import io.swarmd.agent.engine.Folder;
-import io.swarmd.agent.engine.Lan;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.ControlGrpc.ControlBlockingStub;
 import io.swarmd.api.CreateServiceRequest;
@@ -30,6 +28,8 @@ import io.swarmd.csi.folders.FolderStore;
 import io.swarmd.faults.cluster.LanNetwork;
 import io.swarmd.faults.cluster.Managers;
 import io.swarmd.faults.cluster.Polling;
+import io.swarmd.testtools.engine.Folder;
+import io.swarmd.testtools.engine.Lan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.swarmd.agent.engine.Daemon;
-import io.swarmd.agent.engine.Output;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.interop.stack.Shop;
+import io.swarmd.testtools.engine.Daemon;
+import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.swarmd.interop.beside;
 
-import io.swarmd.agent.engine.Engine;
-import io.swarmd.agent.engine.EngineImage;
+import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.EngineImage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;

@@ -3,13 +3,13 @@ package io.swarmd.interop.beside;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Daemon;
-import io.swarmd.agent.engine.Output;
 import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.interop.stack.Shop;
+import io.swarmd.testtools.engine.Daemon;
+import io.swarmd.testtools.engine.Output;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

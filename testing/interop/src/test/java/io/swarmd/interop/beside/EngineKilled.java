@@ -1,9 +1,9 @@
 package io.swarmd.interop.beside;
 
-import io.swarmd.agent.engine.Engine;
 import io.swarmd.interop.stack.ExplainedFault;
 import io.swarmd.interop.stack.RandomFault;
 import io.swarmd.interop.stack.Shop;
+import io.swarmd.testtools.engine.Engine;
 import java.util.List;
 import java.util.Random;
 

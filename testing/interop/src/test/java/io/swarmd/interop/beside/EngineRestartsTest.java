@@ -3,12 +3,12 @@ package io.swarmd.interop.beside;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Engine;
 import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.interop.stack.Shop;
+import io.swarmd.testtools.engine.Engine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

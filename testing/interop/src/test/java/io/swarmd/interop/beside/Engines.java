@@ -1,9 +1,9 @@
 package io.swarmd.interop.beside;
 
-import io.swarmd.agent.engine.Engine;
-import io.swarmd.agent.engine.Machine;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

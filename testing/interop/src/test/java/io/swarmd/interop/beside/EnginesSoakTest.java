@@ -1,13 +1,12 @@
 package io.swarmd.interop.beside;
 
-
-import io.swarmd.agent.engine.Engine;
-import io.swarmd.agent.engine.Machine;
 import io.swarmd.interop.stack.CommonFault;
 import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.interop.stack.RandomFault;
 import io.swarmd.interop.stack.Shop;
 import io.swarmd.interop.stack.Soak;
+import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.swarmd.interop.beside;
 
-import io.swarmd.agent.engine.Engine;
-import io.swarmd.agent.engine.Folder;
+import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.Folder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,10 @@
 package io.swarmd.interop.beside;
 
-import io.swarmd.agent.engine.Engine;
-import io.swarmd.agent.engine.Machine;
 import io.swarmd.interop.SharedSwarms;
 import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.interop.stack.Shop;
+import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.junit.jupiter.api.extension.AfterAllCallback;

@@ -1,6 +1,6 @@
 package io.swarmd.interop.beside;
 
-import io.swarmd.agent.engine.Machine;
+import io.swarmd.testtools.engine.Machine;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

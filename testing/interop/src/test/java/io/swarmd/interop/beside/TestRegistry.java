@@ -2,7 +2,7 @@ package io.swarmd.interop.beside;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.swarmd.agent.engine.Machine;
+import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -3,11 +3,11 @@ package io.swarmd.interop.beside;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Daemon;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.interop.stack.Shop;
+import io.swarmd.testtools.engine.Daemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,6 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Machine;
 import io.swarmd.gossip.AnnouncedNetwork;
 import io.swarmd.gossip.Endpoint;
 import io.swarmd.gossip.EngineEndpoint;
@@ -21,6 +20,7 @@ import io.swarmd.gossip.ServiceRecord;
 import io.swarmd.gossip.net.GossipMember;
 import io.swarmd.loop.RealEnvironment;
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -3,11 +3,11 @@ package io.swarmd.interop.gossip;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import io.swarmd.agent.engine.Engine;
-import io.swarmd.agent.engine.EngineImage;
-import io.swarmd.agent.engine.Folder;
-import io.swarmd.agent.engine.Machine;
 import io.swarmd.gossip.GossipKeys;
+import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.EngineImage;
+import io.swarmd.testtools.engine.Folder;
+import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,12 +2,12 @@ package io.swarmd.interop.podman;
 
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.CgroupRemains;
-import io.swarmd.agent.engine.Daemon;
-import io.swarmd.agent.engine.EngineImage;
-import io.swarmd.agent.engine.Machine;
-import io.swarmd.agent.engine.Output;
 import io.swarmd.interop.Swarm;
+import io.swarmd.testtools.engine.CgroupRemains;
+import io.swarmd.testtools.engine.Daemon;
+import io.swarmd.testtools.engine.EngineImage;
+import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

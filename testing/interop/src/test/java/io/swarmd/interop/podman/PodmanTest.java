@@ -8,8 +8,6 @@ import static io.swarmd.interop.podman.PodmanSwarm.on;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.EngineImage;
-import io.swarmd.agent.engine.Output;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.interop.Swarm;
@@ -19,6 +17,8 @@ import io.swarmd.interop.stack.Restarts;
 import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.Tools;
+import io.swarmd.testtools.engine.EngineImage;
+import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

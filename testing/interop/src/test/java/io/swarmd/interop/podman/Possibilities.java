@@ -2,11 +2,11 @@ package io.swarmd.interop.podman;
 
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.EngineImage;
-import io.swarmd.agent.engine.Output;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.interop.Swarm;
+import io.swarmd.testtools.engine.EngineImage;
+import io.swarmd.testtools.engine.Output;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

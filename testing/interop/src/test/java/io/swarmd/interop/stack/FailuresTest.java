@@ -3,11 +3,11 @@ package io.swarmd.interop.stack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Machine;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,13 +3,13 @@ package io.swarmd.interop.stack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Engine;
-import io.swarmd.agent.engine.EngineImage;
-import io.swarmd.agent.engine.Machine;
-import io.swarmd.agent.engine.Output;
 import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.EngineImage;
+import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

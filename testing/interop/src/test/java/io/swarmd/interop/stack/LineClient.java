@@ -1,7 +1,7 @@
 package io.swarmd.interop.stack;
 
-import io.swarmd.agent.engine.Daemon;
-import io.swarmd.agent.engine.Machine;
+import io.swarmd.testtools.engine.Daemon;
+import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

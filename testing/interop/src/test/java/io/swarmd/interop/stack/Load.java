@@ -2,9 +2,9 @@ package io.swarmd.interop.stack;
 
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Daemon;
-import io.swarmd.agent.engine.Machine;
 import io.swarmd.interop.Swarm;
+import io.swarmd.testtools.engine.Daemon;
+import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,12 +2,12 @@ package io.swarmd.interop.stack;
 
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Folder;
-import io.swarmd.agent.engine.Lan;
-import io.swarmd.agent.engine.Machine;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.testtools.engine.Folder;
+import io.swarmd.testtools.engine.Lan;
+import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,12 +3,12 @@ package io.swarmd.interop.stack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Daemon;
-import io.swarmd.agent.engine.Machine;
-import io.swarmd.agent.engine.Output;
-import io.swarmd.agent.program.BuiltProgram;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.testtools.engine.Daemon;
+import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.engine.Output;
+import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

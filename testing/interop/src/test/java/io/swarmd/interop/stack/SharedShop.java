@@ -1,7 +1,7 @@
 package io.swarmd.interop.stack;
 
-import io.swarmd.agent.engine.Machine;
 import io.swarmd.interop.SharedSwarms;
+import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.junit.jupiter.api.extension.AfterAllCallback;

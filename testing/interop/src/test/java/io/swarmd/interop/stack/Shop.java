@@ -2,11 +2,11 @@ package io.swarmd.interop.stack;
 
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Machine;
-import io.swarmd.agent.engine.Output;
 import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.engine.Output;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.ArrayList;

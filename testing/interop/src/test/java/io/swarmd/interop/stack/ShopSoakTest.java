@@ -1,7 +1,6 @@
 package io.swarmd.interop.stack;
 
-
-import io.swarmd.agent.engine.Machine;
+import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -3,12 +3,12 @@ package io.swarmd.interop.stack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.agent.engine.Machine;
-import io.swarmd.agent.engine.Output;
 import io.swarmd.api.NetworkAttachment;
 import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.engine.Output;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -2,9 +2,9 @@ package io.swarmd.interop.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.agent.engine.Output;
 import io.swarmd.interop.Swarm;
 import io.swarmd.model.release.Release;
+import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

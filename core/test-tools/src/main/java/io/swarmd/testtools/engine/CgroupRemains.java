@@ -1,4 +1,4 @@
-package io.swarmd.agent.engine;
+package io.swarmd.testtools.engine;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

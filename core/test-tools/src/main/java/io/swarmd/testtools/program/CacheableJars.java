@@ -1,4 +1,4 @@
-package io.swarmd.agent.program;
+package io.swarmd.testtools.program;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,2 +1,2 @@
 /** Docker Engines for tests. Each runs on its own machine, made of Linux namespaces, so that nothing is left after the tests. */
-package io.swarmd.agent.engine;
+package io.swarmd.testtools.engine;

@@ -1,8 +1,7 @@
-package io.swarmd.agent.program;
+package io.swarmd.testtools.program;
 
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.swarmd.model.release.Release;
 import io.swarmd.testtools.Checkout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,8 +14,12 @@ public final class ReleasedBuild {
 
   private ReleasedBuild() {}
 
-  /** Skips the test if this copy of the repository does not have the commit. */
-  public static BuiltProgram program(Release release, String name) throws IOException, InterruptedException {
+  /**
+   * Skips the test if this copy of the repository does not have the commit.
+   *
+   * @param release its text is the commit
+   */
+  public static BuiltProgram program(Object release, String name) throws IOException, InterruptedException {
     ProcessBuilder command = new ProcessBuilder(Checkout.file("bin/build-release").toString(), release.toString());
     // Surefire passes on the path of the local Maven repository.
     command.environment().put("MAVEN_REPOSITORY", System.getProperty("localRepository", ""));

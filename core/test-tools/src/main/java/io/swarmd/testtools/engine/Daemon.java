@@ -1,4 +1,4 @@
-package io.swarmd.agent.engine;
+package io.swarmd.testtools.engine;
 
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

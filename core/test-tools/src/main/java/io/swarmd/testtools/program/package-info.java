@@ -1,2 +1,2 @@
 /** The programs of this project as built by their modules, for end-to-end tests. */
-package io.swarmd.agent.program;
+package io.swarmd.testtools.program;

@@ -1,4 +1,4 @@
-package io.swarmd.agent.program;
+package io.swarmd.testtools.program;
 
 import io.swarmd.testtools.Checkout;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.swarmd.agent.engine;
+package io.swarmd.testtools.engine;
 
 import io.swarmd.testtools.Tools;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.swarmd.agent.engine;
+package io.swarmd.testtools.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
