@@ -8,7 +8,7 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>csi</artifactId>
-  <description>Calls storage drivers by the Container Storage Interface, and finds those of a node.</description>
+  <description>Calls CSI plugins by the Container Storage Interface, and finds those of a node.</description>
 
   <dependencies>
     <dependency>

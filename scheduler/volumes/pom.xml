@@ -8,7 +8,7 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>volumes</artifactId>
-  <description>Has storage drivers make, attach, detach and delete cluster volumes.</description>
+  <description>Has CSI plugins make, attach, detach and delete cluster volumes.</description>
 
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>web</artifactId>
-  <description>The live page of a swarm, for browsers.</description>
+  <description>The web UI of a swarm, for browsers.</description>
 
   <dependencies>
     <dependency>

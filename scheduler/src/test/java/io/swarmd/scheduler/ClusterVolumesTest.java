@@ -193,7 +193,7 @@ class ClusterVolumesTest {
     cluster.put(Table.TASK, writer("a", "data").toBuilder().setNodeId("n1").build(),
         writer("b", "data").toBuilder().setNodeId("without").build()).settle();
     assertThat(volumesOf("a")).containsExactly("id-data");
-    assertThat(errorOf("b")).isEqualTo("no storage driver d: cannot fulfill requested CSI volume mounts on 1 node");
+    assertThat(errorOf("b")).isEqualTo("no CSI plugin d: cannot fulfill requested CSI volume mounts on 1 node");
     cluster.put(Table.TASK, writer("c", "data")).settle();
     assertThat(nodeOf("c")).isEqualTo("n1");
   }
@@ -236,7 +236,7 @@ class ClusterVolumesTest {
     cluster.put(Table.TASK, writer("b", "v2")).settle();
     cluster.put(Table.TASK, writer("c", "v3")).settle();
     assertThat(List.of(nodeOf("a"), nodeOf("b"))).containsExactlyInAnyOrder("n1", "n2");
-    assertThat(errorOf("c")).contains("storage driver d has no room there for more volumes than 1");
+    assertThat(errorOf("c")).contains("CSI plugin d has no room there for more volumes than 1");
     cluster.put(Table.NODE, node("n3", info -> info.setMaxVolumesPerNode(2)));
     cluster.put(Table.TASK, task("d", mount("v3", false), mount("v4", false)));
     assertThat(nodeOf("c")).isEmpty();

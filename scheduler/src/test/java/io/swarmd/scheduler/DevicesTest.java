@@ -10,7 +10,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.container.NodeDevices;
-import io.swarmd.model.container.SettingNeed;
+import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.model.container.TaskGpus;
 import io.swarmd.model.resource.GenericResources;
 import io.swarmd.store.Table;
@@ -30,7 +30,7 @@ class DevicesTest {
 
   private static Node reporting(String id, NodeDevices devices) {
     return node(id, node -> {
-      node.getDescriptionBuilder().getEngineBuilder().putLabels("executor", "docker").putLabels(SettingNeed.RUNTIMES, "runc");
+      node.getDescriptionBuilder().getEngineBuilder().putLabels("executor", "docker").putLabels(NodeRequirement.RUNTIMES, "runc");
       devices.addTo(node.getDescriptionBuilder());
     });
   }
@@ -121,7 +121,7 @@ class DevicesTest {
   @Test
   void aNodeThatReportsNoDevicesIsTried() {
     Node.Builder older = reporting("n1", NodeDevices.UNKNOWN).toBuilder();
-    older.getDescriptionBuilder().getEngineBuilder().putLabels(SettingNeed.GPUS, "1");
+    older.getDescriptionBuilder().getEngineBuilder().putLabels(NodeRequirement.GPUS, "1");
     cluster.put(Table.NODE, older.build());
     assertThat(decided(labelled(pending("a", "s"), 1, "devices", "/dev/dri")).getNodeId()).isEqualTo("n1");
     assertThat(List.of(gpus("b", "other", 1, "all"), gpus("c", "other", 2, "all"))).extracting(Task::getNodeId)

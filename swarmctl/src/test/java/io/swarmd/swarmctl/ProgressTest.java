@@ -11,7 +11,7 @@ import io.swarmd.api.v1.ExplainTasksRequest;
 import io.swarmd.api.v1.ExplainTasksResponse;
 import io.swarmd.api.v1.WaitingGrpc;
 import io.swarmd.api.v1.WaitingTask;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.schedule.Schedule;
 import java.time.Duration;
 import java.time.Instant;
@@ -95,7 +95,7 @@ class ProgressTest {
     assertThat(line.run("service", "run", "web", "--timeout", "1s")).isEqualTo(255);
     assertThat(line.err).contains("the run has not begun");
 
-    Service.Builder begun = PresentService.begin(nightly.build(), Schedule.of(nightly.getSpec().getAnnotations()).orElseThrow());
+    Service.Builder begun = EffectiveService.begin(nightly.build(), Schedule.of(nightly.getSpec().getAnnotations()).orElseThrow());
     Task.Builder task = Task.newBuilder().setId("t1").setServiceId("sid").setDesiredState(TaskState.COMPLETE)
         .setJobIteration(begun.getJobStatus().getJobIteration());
     task.getStatusBuilder().setState(TaskState.COMPLETE);

@@ -75,7 +75,7 @@ class VolumeCommandsTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
-      "data | --driver is required: the storage driver that makes the volume",
+      "data | --driver is required: the CSI plugin that makes the volume",
       "data -d folders --type disk | invalid argument \"disk\" for \"--type\" flag: must be mount or block",
       "data -d folders --sharing some "
           + "| invalid argument \"some\" for \"--sharing\" flag: must be none, readonly, onewriter or all",

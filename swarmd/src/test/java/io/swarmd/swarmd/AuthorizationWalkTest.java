@@ -24,7 +24,7 @@ import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.ApplyPolicyRequest;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
-import io.swarmd.controlapi.access.LeastRole;
+import io.swarmd.controlapi.access.RequiredRole;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.certificate.CertificateAuthority;
 import io.swarmd.identity.certificate.CertificateRequest;
@@ -338,7 +338,7 @@ class AuthorizationWalkTest {
       Metadata headers = new Metadata();
       headers.put(CallingUser.HEADER, user);
       servers.forEach((channel, services) -> methods(services).forEach(method -> {
-        boolean may = LeastRole.of(method.getFullMethodName()).isHeldBy(new Policy(policy).rightsOf(user));
+        boolean may = RequiredRole.of(method.getFullMethodName()).isHeldBy(new Policy(policy).rightsOf(user));
         CompletableFuture<Status> end = end(channel, method, headers, may ? LET_IN : PATIENCE);
         checks.add(() -> assertThat(String.valueOf(end.join().getDescription()).startsWith("user " + name + " may not call "))
             .as(name + " calls " + method.getFullMethodName() + ": " + end.join()).isEqualTo(!may));
@@ -355,11 +355,11 @@ class AuthorizationWalkTest {
     assertThat(admitted.get("operator")).allMatch(method -> method.matches(reads + "|(Update|Remove)Node"));
     assertThat(admitted.get("member")).allMatch(method -> method.matches(
         reads + "|(Create|Update|Remove)(Service|Network|Secret|Config|Volume)|RemoveTask|UpdateResource|SubscribeLogs"));
-    // The live page reads by ReadObjects, which gives users only what they may see (WebPageOfManagerTest).
-    assertThat(LeastRole.listed()).filteredOn(method -> method.matches(".*\\.(Backup|KeyRing|Replica|RaftTransport)/.*"))
+    // The web UI reads by ReadObjects, which gives users only what they may see (WebPageOfManagerTest).
+    assertThat(RequiredRole.listed()).filteredOn(method -> method.matches(".*\\.(Backup|KeyRing|Replica|RaftTransport)/.*"))
         .containsExactly("swarmd.v1.Replica/ReadObjects");
     assertThat(methods(lone.manager.remoteServices())).extracting(MethodDescriptor::getFullMethodName)
-        .containsAll(LeastRole.listed());
+        .containsAll(RequiredRole.listed());
   }
 
   @Test

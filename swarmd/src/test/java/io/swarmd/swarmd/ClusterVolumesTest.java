@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two nodes with storage drivers and processes that write to volumes: everything is real but the storage. */
+/** Two nodes with CSI plugins and processes that write to volumes: everything is real but the storage. */
 @Needs({Tools.ROOT, "unshare", "mount"})
 @Timeout(180)
 class ClusterVolumesTest {
@@ -165,9 +165,9 @@ class ClusterVolumesTest {
     store.fail("CreateVolume", Status.Code.OUT_OF_RANGE);
     String data = createVolume("data");
     await().atMost(PATIENCE).until(() -> !volume(data).getMessage().isEmpty());
-    assertThat(volume(data).getMessage()).isEqualTo("storage driver d: the test wants CreateVolume to fail");
+    assertThat(volume(data).getMessage()).isEqualTo("CSI plugin d: the test wants CreateVolume to fail");
     createService();
     await().atMost(PATIENCE).untilAsserted(() -> assertThat(control().listTasks(ListTasksRequest.getDefaultInstance())
-        .getTasks(0).getStatus().getErr()).contains("volume data is not made yet: storage driver d: the test wants"));
+        .getTasks(0).getStatus().getErr()).contains("volume data is not made yet: CSI plugin d: the test wants"));
   }
 }

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The live page served by a manager, including one that does not lead. */
+/** The web UI served by a manager, including one that does not lead. */
 @Timeout(120)
 @Tag("longer")
 class WebPageOfManagerTest {

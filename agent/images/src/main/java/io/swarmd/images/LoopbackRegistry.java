@@ -155,11 +155,11 @@ public final class LoopbackRegistry implements AutoCloseable {
     String digest = request.path().substring(request.path().lastIndexOf('/') + 1);
     Manifest manifest = image.manifest();
     if (request.path().contains("/manifests/") && manifest.digest().equals(digest)) {
-      connection.answer(new Part(manifest.mediaType(), digest, manifest.size()), 0,
+      connection.answer(new Blob(manifest.mediaType(), digest, manifest.size()), 0,
           new ByteArrayInputStream(manifest.text().getBytes(StandardCharsets.UTF_8)));
       return;
     }
-    Optional<Part> part = image.part(digest);
+    Optional<Blob> part = image.part(digest);
     if (part.isEmpty()) {
       connection.refuse("404 Not Found", request.path().contains("/blobs/") ? "BLOB_UNKNOWN" : "MANIFEST_UNKNOWN",
           "the image has no part " + digest);

@@ -55,7 +55,7 @@ public record Manifest(String mediaType, String text) {
   }
 
   public String digest() {
-    return Part.digest(text);
+    return Blob.digest(text);
   }
 
   public long size() {
@@ -77,7 +77,7 @@ public record Manifest(String mediaType, String text) {
    *
    * @throws IllegalArgumentException if the text is no manifest
    */
-  public List<Part> parts() {
+  public List<Blob> parts() {
     JsonNode json = json();
     List<JsonNode> named = new ArrayList<>();
     if (json.has("config")) {
@@ -85,7 +85,7 @@ public record Manifest(String mediaType, String text) {
     }
     json.path("layers").forEach(named::add);
     json.path("manifests").forEach(named::add);
-    return named.stream().map(part -> new Part(part.path("mediaType").asText(), part.path("digest").asText(),
+    return named.stream().map(part -> new Blob(part.path("mediaType").asText(), part.path("digest").asText(),
         part.path("size").asLong(-1))).distinct().toList();
   }
 }

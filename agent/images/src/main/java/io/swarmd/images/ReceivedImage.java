@@ -17,19 +17,19 @@ public final class ReceivedImage {
   public interface OwnParts {
 
     /** Opens a part at an offset; empty if the Engine does not have it. The caller closes it. */
-    Optional<InputStream> open(Part part, long offset) throws IOException;
+    Optional<InputStream> open(Blob part, long offset) throws IOException;
   }
 
   private static final int MAX_MANIFEST_BYTES = 4 << 20;
 
   private final Manifest manifest;
-  private final ReceivedParts files;
-  private final PartSources sources;
+  private final ReceivedBlobs files;
+  private final BlobSources sources;
   private final OwnParts own;
-  private final Map<String, Part> parts = new HashMap<>();
+  private final Map<String, Blob> parts = new HashMap<>();
   private volatile boolean over;
 
-  ReceivedImage(Manifest manifest, ReceivedParts files, PartSources sources, OwnParts own) {
+  ReceivedImage(Manifest manifest, ReceivedBlobs files, BlobSources sources, OwnParts own) {
     this.manifest = manifest;
     this.files = files;
     this.sources = sources;
@@ -46,11 +46,11 @@ public final class ReceivedImage {
   }
 
   /** Finds a part by its digest. Those of a platform are known once the platform's manifest was opened. */
-  synchronized Optional<Part> part(String digest) {
+  synchronized Optional<Blob> part(String digest) {
     return Optional.ofNullable(parts.get(digest));
   }
 
-  InputStream open(Part part, long offset) throws IOException {
+  InputStream open(Blob part, long offset) throws IOException {
     if (!Manifest.isManifest(part.mediaType())) {
       return openBytes(part, offset);
     }
@@ -63,7 +63,7 @@ public final class ReceivedImage {
     }
   }
 
-  private InputStream openBytes(Part part, long offset) throws IOException {
+  private InputStream openBytes(Blob part, long offset) throws IOException {
     Optional<InputStream> here = own.open(part, offset);
     if (here.isPresent()) {
       return here.get();
@@ -76,7 +76,7 @@ public final class ReceivedImage {
    * image has no such part. The caller closes it.
    */
   public Optional<InputStream> open(String digest, long offset) throws IOException {
-    Optional<Part> part = part(digest).filter(wanted -> !over || files.isHere(wanted));
+    Optional<Blob> part = part(digest).filter(wanted -> !over || files.isHere(wanted));
     return part.isEmpty() ? Optional.empty() : Optional.of(open(part.get(), offset));
   }
 

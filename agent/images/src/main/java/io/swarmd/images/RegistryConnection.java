@@ -90,7 +90,7 @@ final class RegistryConnection {
    * @param bytes begin at the offset
    * @throws IOException if they end early; the connection is of no use then
    */
-  void answer(Part part, long offset, InputStream bytes) throws IOException {
+  void answer(Blob part, long offset, InputStream bytes) throws IOException {
     long length = part.size() - offset;
     if (length < 0) {
       refuse("416 Range Not Satisfiable", "SIZE_INVALID", "the part is shorter");

@@ -23,7 +23,7 @@ public final class RegistryNames {
     Files.createDirectories(directory);
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
-        byId.put(Part.ofHex(file.getFileName().toString()), Files.readAllLines(file));
+        byId.put(Blob.ofHex(file.getFileName().toString()), Files.readAllLines(file));
       }
     }
   }
@@ -35,13 +35,13 @@ public final class RegistryNames {
 
   public void remember(String id, List<String> names) throws IOException {
     if (!names.isEmpty() && !names.equals(byId.put(id, List.copyOf(names)))) {
-      Files.write(directory.resolve(Part.hex(id)), names);
+      Files.write(directory.resolve(Blob.hex(id)), names);
     }
   }
 
   void forget(String id) {
     if (byId.remove(id) != null) {
-      SavedImages.delete(directory.resolve(Part.hex(id)));
+      SavedImages.delete(directory.resolve(Blob.hex(id)));
     }
   }
 }

@@ -49,7 +49,7 @@ public final class SavedImage {
       JsonNode image = JSON.readTree(tar.text(list)).path(0);
       TarFile.Entry settings = required(tar, image.path("Config").asText());
       String text = tar.text(settings);
-      return Part.digest(text).equals(id) ? ofLayers(tar, id, settings, text, image.path("Layers"))
+      return Blob.digest(text).equals(id) ? ofLayers(tar, id, settings, text, image.path("Layers"))
           : ofBlobs(tar, id, compressed(tar, text, image.path("Layers")));
     } catch (JacksonException | IllegalArgumentException unreadable) {
       throw new IOException(
@@ -93,10 +93,10 @@ public final class SavedImage {
     Map<String, TarFile.Entry> parts = new HashMap<>();
     tar.entries().forEach((name, entry) -> {
       if (name.startsWith(BLOBS)) {
-        parts.put(Part.ofHex(name.substring(BLOBS.length())), entry);
+        parts.put(Blob.ofHex(name.substring(BLOBS.length())), entry);
       }
     });
-    String text = tar.text(required(tar, BLOBS + Part.hex(id)));
+    String text = tar.text(required(tar, BLOBS + Blob.hex(id)));
     Manifest manifest = Manifest.parse(JSON.readTree(text).path("mediaType").asText(), text);
     SavedImage image = new SavedImage(tar, manifest, Map.copyOf(parts), compressed);
     if (!image.isComplete(manifest)) {
@@ -110,7 +110,7 @@ public final class SavedImage {
       // What says how an image was built looks like a platform, too.
       return of.parts().stream().allMatch(part -> parts.containsKey(part.digest()) && !part.mediaType().contains("in-toto"));
     }
-    for (Part platform : of.parts()) {
+    for (Blob platform : of.parts()) {
       TarFile.Entry child = parts.get(platform.digest());
       if (child != null && isComplete(Manifest.parse(platform.mediaType(), tar.text(child)))) {
         return true;

@@ -85,13 +85,13 @@ public final class SavedImages {
     try (Stream<Path> files = Files.list(manifests)) {
       for (Path file : files.toList()) {
         String[] parts = Files.readString(file).split("\n", 2);
-        known.put(Part.ofHex(file.getFileName().toString()), new Manifest(parts[0], parts[parts.length - 1]));
+        known.put(Blob.ofHex(file.getFileName().toString()), new Manifest(parts[0], parts[parts.length - 1]));
       }
     }
   }
 
   private Path file(String id) {
-    return directory.resolve(Part.hex(id) + ".tar");
+    return directory.resolve(Blob.hex(id) + ".tar");
   }
 
   static void delete(Path file) {
@@ -137,7 +137,7 @@ public final class SavedImages {
   /** Notes the manifest that an image came with from another node. */
   public void remember(String id, Manifest manifest) throws IOException {
     if (!manifest.equals(known.put(id, manifest))) {
-      Files.writeString(manifests.resolve(Part.hex(id)), manifest.mediaType() + "\n" + manifest.text());
+      Files.writeString(manifests.resolve(Blob.hex(id)), manifest.mediaType() + "\n" + manifest.text());
     }
   }
 
@@ -156,7 +156,7 @@ public final class SavedImages {
   public void forget(String id) {
     known.remove(id);
     registryNames.forget(id);
-    delete(manifests.resolve(Part.hex(id)));
+    delete(manifests.resolve(Blob.hex(id)));
   }
 
   /** Deletes files that nobody has read for a while. Readers that have one open are not disturbed. */

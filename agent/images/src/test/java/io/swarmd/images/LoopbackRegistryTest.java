@@ -46,13 +46,13 @@ class LoopbackRegistryTest {
   private final List<String> failures = new CopyOnWriteArrayList<>();
   private Instant now = Instant.EPOCH;
   @TempDir private Path folder;
-  private ReceivedParts parts;
+  private ReceivedBlobs parts;
   private LoopbackRegistry registry;
   private String login = "";
 
   @BeforeEach
   void open() throws IOException {
-    parts = new ReceivedParts(folder, () -> now);
+    parts = new ReceivedBlobs(folder, () -> now);
     registry = new LoopbackRegistry(
         ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0)));
   }
@@ -63,7 +63,7 @@ class LoopbackRegistryTest {
   }
 
   /** Nodes that are used in turn. */
-  private final class Nodes implements PartSources {
+  private final class Nodes implements BlobSources {
 
     private final List<Source> sources;
     private int current;
@@ -98,7 +98,7 @@ class LoopbackRegistryTest {
     return new ByteArrayInputStream(part, (int) offset, part.length - (int) offset);
   }
 
-  private ReceivedImage receive(Manifest manifest, PartSources.Source... sources) {
+  private ReceivedImage receive(Manifest manifest, BlobSources.Source... sources) {
     ReceivedImage coming = parts.receive(manifest, new Nodes(sources), (part, offset) -> Optional.empty());
     LoopbackRegistry.Login admitted = registry.admit(coming);
     login = encoded(admitted.user() + ":" + admitted.password());
@@ -138,7 +138,7 @@ class LoopbackRegistryTest {
     HttpResponse<byte[]> rest = get("/v2/app/blobs/" + layer, "Range", "bytes=999990-");
     assertThat(rest.statusCode()).isEqualTo(206);
     assertThat(rest.body()).isEqualTo(Arrays.copyOfRange(image.layers.getFirst(), 999_990, SIZE));
-    HttpResponse<byte[]> unknown = get("/v2/app/manifests/" + Part.digest("another"));
+    HttpResponse<byte[]> unknown = get("/v2/app/manifests/" + Blob.digest("another"));
     assertThat(unknown.statusCode()).isEqualTo(404);
     assertThat(new String(unknown.body(), StandardCharsets.UTF_8)).startsWith("{\"errors\":[{\"code\":\"MANIFEST_UNKNOWN\",");
   }
@@ -236,7 +236,7 @@ class LoopbackRegistryTest {
     Manifest manifest = image.platform();
     Nodes nodes = new Nodes((_, _) -> new ByteArrayInputStream(image.layers.getLast()));
     for (int time = 0; time < 3000; time++) {
-      ReceivedImage coming = new ReceivedParts(folder, () -> now).receive(manifest, nodes, (_, _) -> Optional.empty());
+      ReceivedImage coming = new ReceivedBlobs(folder, () -> now).receive(manifest, nodes, (_, _) -> Optional.empty());
       try (InputStream part = coming.open(small, 0).orElseThrow()) {
         assertThat(part.readAllBytes()).isEqualTo(image.layers.getLast());
       }
@@ -246,7 +246,7 @@ class LoopbackRegistryTest {
   @Test
   @Tag("images-between-nodes-27")
   void aFullDiskEndsTheTransferWithTheReason() throws Exception {
-    Files.createSymbolicLink(folder.resolve(Part.hex(layer)), Path.of("/dev/full"));
+    Files.createSymbolicLink(folder.resolve(Blob.hex(layer)), Path.of("/dev/full"));
     receive(image.platform(), this::good, this::good);
     assertThatThrownBy(() -> get("/v2/app/blobs/" + layer)).isInstanceOf(IOException.class);
     assertThat(failures).containsOnly(
@@ -277,7 +277,7 @@ class LoopbackRegistryTest {
 
     receive(image.platform(), this::good);
     get("/v2/app/blobs/" + layer);
-    parts = new ReceivedParts(folder, () -> now);
+    parts = new ReceivedBlobs(folder, () -> now);
     assertThat(files()).as("after a crash").isZero();
   }
 

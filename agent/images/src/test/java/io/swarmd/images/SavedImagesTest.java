@@ -63,7 +63,7 @@ class SavedImagesTest {
         assertThat(read(image.id(), TestImage.digest(layer), 0)).isEqualTo(layer);
       }
       assertThat(read(image.id(), image.id(), 1)).asString(StandardCharsets.UTF_8).isEqualTo(image.settings.substring(1));
-      assertThat(images.get(image.id()).open(Part.digest("another"), 0)).isEmpty();
+      assertThat(images.get(image.id()).open(Blob.digest("another"), 0)).isEmpty();
     }
     assertThat(saved).hasValue(2);
   }
@@ -90,10 +90,10 @@ class SavedImagesTest {
     Manifest pulled = new Manifest("application/vnd.oci.image.manifest.v1+json", "{\"config\":{\"size\":1,\"digest\":\""
         + image.id() + "\"},\"layers\":[{\"size\":1,\"digest\":\"" + TestImage.digest(compressed) + "\"}]}");
     String blobs = "blobs/sha256/";
-    archives.put(pulled.digest(), new TestImage.Tar().file(blobs + Part.hex(image.id()), image.settings)
-        .file(blobs + Part.hex(pulled.digest()), pulled.text()).file(blobs + Part.hex(TestImage.digest(compressed)), compressed)
-        .file("manifest.json", "[{\"Config\":\"" + blobs + Part.hex(image.id()) + "\",\"Layers\":[\"" + blobs
-            + Part.hex(TestImage.digest(compressed)) + "\"]}]").bytes());
+    archives.put(pulled.digest(), new TestImage.Tar().file(blobs + Blob.hex(image.id()), image.settings)
+        .file(blobs + Blob.hex(pulled.digest()), pulled.text()).file(blobs + Blob.hex(TestImage.digest(compressed)), compressed)
+        .file("manifest.json", "[{\"Config\":\"" + blobs + Blob.hex(image.id()) + "\",\"Layers\":[\"" + blobs
+            + Blob.hex(TestImage.digest(compressed)) + "\"]}]").bytes());
     assertThat(read(pulled.digest(), TestImage.digest(compressed), 0)).isEqualTo(compressed);
     assertThat(read(pulled.digest(), TestImage.digest(layer), 0)).isEqualTo(layer);
     assertThat(read(pulled.digest(), TestImage.digest(layer), 2990)).isEqualTo(Arrays.copyOfRange(layer, 2990, 3000));
@@ -140,7 +140,7 @@ class SavedImagesTest {
   @Tag("images-between-nodes-28")
   void aFullDiskIsTheReason() throws IOException {
     archives.put(image.id(), image.older());
-    Files.createSymbolicLink(folder.resolve(Part.hex(image.id()) + ".tar"), Path.of("/dev/full"));
+    Files.createSymbolicLink(folder.resolve(Blob.hex(image.id()) + ".tar"), Path.of("/dev/full"));
     assertThatThrownBy(() -> images.get(image.id())).isInstanceOf(IOException.class)
         .hasMessage("image " + image.id() + " cannot be saved to " + folder + ": No space left on device");
     assertThat(images.get(image.id()).manifest()).as("with room again").isEqualTo(image.platform());

@@ -28,14 +28,14 @@ final class TestImage {
   }
 
   static String digest(byte[] bytes) {
-    MessageDigest digest = Part.newDigest();
+    MessageDigest digest = Blob.newDigest();
     digest.update(bytes);
-    return Part.digest(digest);
+    return Blob.digest(digest);
   }
 
   /** As Engines call it that do not use the containerd store. */
   String id() {
-    return Part.digest(settings);
+    return Blob.digest(settings);
   }
 
   /** Saved by an Engine before 25, where a layer that comes again is a link. */
@@ -52,7 +52,7 @@ final class TestImage {
       }
       files.add(name);
     }
-    String file = Part.hex(id()) + ".json";
+    String file = Blob.hex(id()) + ".json";
     return tar.file(file, settings).file("manifest.json", list(file, files)).bytes();
   }
 
@@ -70,7 +70,7 @@ final class TestImage {
   }
 
   private static String blob(String digest) {
-    return "blobs/sha256/" + Part.hex(digest);
+    return "blobs/sha256/" + Blob.hex(digest);
   }
 
   byte[] later() {
@@ -85,7 +85,7 @@ final class TestImage {
     return new Manifest("application/vnd.oci.image.index.v1+json",
         "{\"mediaType\":\"application/vnd.oci.image.index.v1+json\",\"manifests\":[" + named(platform())
             + ",{\"mediaType\":\"application/vnd.oci.image.manifest.v1+json\",\"size\":7,\"digest\":\""
-            + Part.digest("not here") + "\"}]}");
+            + Blob.digest("not here") + "\"}]}");
   }
 
   private static String named(Manifest manifest) {

@@ -6,7 +6,7 @@ import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.agent.image.ClusterImages;
 import io.swarmd.agent.image.OfferedImages;
 import io.swarmd.agent.move.OfferedVolumes;
-import io.swarmd.agent.move.OtherNodesVolumes;
+import io.swarmd.agent.move.RemoteVolumes;
 import io.swarmd.agent.network.Attachments;
 import io.swarmd.agent.network.TaskNetworks;
 import io.swarmd.api.Node;
@@ -73,7 +73,7 @@ public final class NetworkedExecutor implements TaskExecutor {
   }
 
   @Override
-  public void setVolumes(OtherNodesVolumes volumes) {
+  public void setVolumes(RemoteVolumes volumes) {
     executor.setVolumes(volumes);
   }
 

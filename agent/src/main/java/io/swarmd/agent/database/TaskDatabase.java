@@ -34,7 +34,7 @@ public interface TaskDatabase extends AutoCloseable {
   /** Stores statuses in one write. The caller makes sure that the tasks are stored. */
   void putStatuses(Map<String, TaskStatus> statuses);
 
-  /** The cluster volumes that a storage driver was asked to mount, and that are not unmounted yet. */
+  /** The cluster volumes that a CSI plugin was asked to mount, and that are not unmounted yet. */
   default List<VolumeAssignment> volumes() {
     return List.of();
   }

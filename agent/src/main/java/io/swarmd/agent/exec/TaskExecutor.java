@@ -3,7 +3,7 @@ package io.swarmd.agent.exec;
 import io.swarmd.agent.image.ClusterImages;
 import io.swarmd.agent.image.OfferedImages;
 import io.swarmd.agent.move.OfferedVolumes;
-import io.swarmd.agent.move.OtherNodesVolumes;
+import io.swarmd.agent.move.RemoteVolumes;
 import io.swarmd.agent.network.Attachments;
 import io.swarmd.api.EncryptionKey;
 import io.swarmd.api.Node;
@@ -46,7 +46,7 @@ public interface TaskExecutor extends AutoCloseable {
   }
 
   /** Called once before any task runs. The argument has the volumes of other nodes. */
-  default void setVolumes(OtherNodesVolumes volumes) {}
+  default void setVolumes(RemoteVolumes volumes) {}
 
   /** The volumes that other nodes may copy from this one; empty if its tasks have none. */
   default Optional<OfferedVolumes> volumes() {

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Asks managers for volumes. Each call has a connection of its own, so that heartbeats never wait behind a volume. */
-public final class ManagersVolumes implements OtherNodesVolumes {
+public final class ManagersVolumes implements RemoteVolumes {
 
   private static final int ANSWER_SECONDS = 60;
 

@@ -302,7 +302,7 @@ public final class NodeVolumes {
       if (!isWanted) {
         // The volume waits here, so the managers have to say why. The next failure repeats a report that is lost.
         var _ = context.report().apply(VolumeStatusUpdate.newBuilder().setId(assigned.getId())
-            .setFailure("storage driver " + assigned.getDriver().getName() + " cannot unmount it: "
+            .setFailure("CSI plugin " + assigned.getDriver().getName() + " cannot unmount it: "
                 + DriverFailure.reason(failure))
             .build());
       }
@@ -357,7 +357,7 @@ public final class NodeVolumes {
       if (isMounted) {
         return Optional.empty();
       }
-      String driver = "storage driver " + assigned.getDriver().getName();
+      String driver = "CSI plugin " + assigned.getDriver().getName();
       return Optional.of(problem.map(failure -> new Obstacle(name, driver + ": " + DriverFailure.reason(failure),
           !DriverFailure.isPassing(failure))).orElseGet(() -> new Obstacle(name, driver + " is mounting it", false)));
     }

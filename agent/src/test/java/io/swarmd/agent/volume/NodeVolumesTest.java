@@ -124,7 +124,7 @@ class NodeVolumesTest {
     storage.fail("mount v", Status.Code.INTERNAL, "no such device");
     apply(mount(DATA));
     environment.runFor(Duration.ofSeconds(2));
-    expect("a", TaskState.PREPARING, "waiting for volume data: storage driver folders: no such device");
+    expect("a", TaskState.PREPARING, "waiting for volume data: CSI plugin folders: no such device");
 
     storage.succeed("mount v");
     environment.runFor(Duration.ofSeconds(5));
@@ -136,7 +136,7 @@ class NodeVolumesTest {
     storage.fail("mount v", Status.Code.INVALID_ARGUMENT, "unknown file system zfs");
     apply(update(user("a")), mount(DATA));
 
-    expect("a", TaskState.REJECTED, "volume data cannot be mounted: storage driver folders: unknown file system zfs");
+    expect("a", TaskState.REJECTED, "volume data cannot be mounted: CSI plugin folders: unknown file system zfs");
     environment.runFor(Duration.ofHours(1));
     assertThat(storage.calls).containsExactly("mount v");
   }
@@ -146,11 +146,11 @@ class NodeVolumesTest {
     storage.hang("mount v");
     apply(update(user("a")), mount(DATA));
     environment.runFor(Duration.ofMinutes(4));
-    expect("a", TaskState.PREPARING, "waiting for volume data: storage driver folders is mounting it");
+    expect("a", TaskState.PREPARING, "waiting for volume data: CSI plugin folders is mounting it");
 
     environment.runFor(Duration.ofMinutes(1));
     expect("a", TaskState.REJECTED,
-        "volume data was not mounted within 5 minutes: storage driver folders is mounting it");
+        "volume data was not mounted within 5 minutes: CSI plugin folders is mounting it");
   }
 
   @Test
@@ -190,7 +190,7 @@ class NodeVolumesTest {
     apply(mount(DATA));
     storage.fail("unmount v", Status.Code.UNAVAILABLE, "away");
     apply(unmount(DATA));
-    assertThat(reported).containsExactly("v: storage driver folders cannot unmount it: away");
+    assertThat(reported).containsExactly("v: CSI plugin folders cannot unmount it: away");
 
     storage.succeed("unmount v");
     environment.runFor(Duration.ofMinutes(1));

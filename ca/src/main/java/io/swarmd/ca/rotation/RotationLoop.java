@@ -81,7 +81,7 @@ public final class RotationLoop extends Reconciler<RotationLoop.NextRoot> {
   protected void restart(StoreView view, Instant now) {
     target = Optional.empty();
     ClusterObject.in(view).ifPresent(cluster -> follow(cluster, view, now));
-    target.ifPresent(this::look);
+    target.ifPresent(this::enqueue);
   }
 
   @Override
@@ -93,7 +93,7 @@ public final class RotationLoop extends Reconciler<RotationLoop.NextRoot> {
       case Node node -> note(node);
       default -> { }
     }
-    target.ifPresent(this::look);
+    target.ifPresent(this::enqueue);
   }
 
   /** Starts over when the cluster has another target; does nothing more for an aborted rotation. */
@@ -133,7 +133,7 @@ public final class RotationLoop extends Reconciler<RotationLoop.NextRoot> {
       nextPass = now.plus(PASS);
       nextBatch(view).forEach(node -> ask(next, node));
     }
-    lookAt(next, nextPass);
+    enqueueAt(next, nextPass);
   }
 
   private List<Node> nextBatch(StoreView view) {

@@ -81,14 +81,14 @@ public final class UnregisteredNodes extends Reconciler<UnregisteredNodes.Key> {
     overdue.clear();
     Instant soonest = now.plus(PATIENCE_AFTER_START);
     view.all(Table.NODE).stream().filter(UnregisteredNodes::hasNeverRegistered).forEach(
-        node -> lookAt(new Key.Candidate(node.getId()), Collections.max(List.of(soonest, end(node)))));
+        node -> enqueueAt(new Key.Candidate(node.getId()), Collections.max(List.of(soonest, end(node)))));
   }
 
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
     overdue.remove(change.id());
     if (!(change instanceof Change.Deleted<?>) && change.object() instanceof Node node && hasNeverRegistered(node)) {
-      lookAt(new Key.Candidate(node.getId()), now.plus(PATIENCE));
+      enqueueAt(new Key.Candidate(node.getId()), now.plus(PATIENCE));
     }
   }
 
@@ -111,10 +111,10 @@ public final class UnregisteredNodes extends Reconciler<UnregisteredNodes.Key> {
 
   private void removeOrWait(Node node, Instant now) {
     if (now.isBefore(end(node))) {
-      lookAt(new Key.Candidate(node.getId()), end(node));
+      enqueueAt(new Key.Candidate(node.getId()), end(node));
     } else {
       overdue.add(node.getId());
-      look(REMOVAL);
+      enqueue(REMOVAL);
     }
   }
 
@@ -123,14 +123,14 @@ public final class UnregisteredNodes extends Reconciler<UnregisteredNodes.Key> {
     for (String id : List.copyOf(overdue)) {
       if (isNeeded(id, view)) {
         overdue.remove(id);
-        lookAt(new Key.Candidate(id), now.plus(PATIENCE));
+        enqueueAt(new Key.Candidate(id), now.plus(PATIENCE));
       } else if (gone.size() < MOST_AT_ONCE) {
         view.get(Table.NODE, id).ifPresent(gone::add);
       }
     }
     if (!gone.isEmpty()) {
       write(REMOVAL, removal(ClusterObject.in(view).orElseThrow(), gone, now));
-      look(REMOVAL);
+      enqueue(REMOVAL);
     }
   }
 

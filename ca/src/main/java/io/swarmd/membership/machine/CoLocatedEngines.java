@@ -74,7 +74,7 @@ public final class CoLocatedEngines extends Reconciler<String> {
     if (machine != null) {
       Set<String> others = nodes.get(machine);
       others.remove(nodeId);
-      others.forEach(this::look);
+      others.forEach(this::enqueue);
       if (others.isEmpty()) {
         nodes.remove(machine);
       }
@@ -85,7 +85,7 @@ public final class CoLocatedEngines extends Reconciler<String> {
     machines.put(nodeId, machine);
     Set<String> here = nodes.computeIfAbsent(machine, same -> new LinkedHashSet<>());
     here.add(nodeId);
-    here.forEach(this::look);
+    here.forEach(this::enqueue);
   }
 
   @Override

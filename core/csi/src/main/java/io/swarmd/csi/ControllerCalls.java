@@ -15,7 +15,7 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Calls to the controller of a storage driver on another node, in the form in which they travel there and back. The one who wants
+ * Calls to the controller of a CSI plugin on another node, in the form in which they travel there and back. The one who wants
  * something done uses {@link #call} and {@link #answer}, the node with the driver {@link #make}.
  */
 public final class ControllerCalls {

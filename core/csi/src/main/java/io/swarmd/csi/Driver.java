@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A client of one storage driver, which listens on a Unix socket. Before the first call it asks what the driver can do, and again
+ * A client of one CSI plugin, which listens on a Unix socket. Before the first call it asks what the driver can do, and again
  * after the driver was restarted. Calls do not block. They fail with a {@link StatusRuntimeException}, whose outcome is unknown
  * after a time-out; every call may be repeated. Thread-safe.
  */

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What a storage driver can do.
+ * What a CSI plugin can do.
  *
  * @param controller empty if its controller runs elsewhere
  * @param node empty if it cannot mount volumes here, as drivers that are only controllers

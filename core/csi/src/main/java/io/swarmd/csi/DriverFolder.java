@@ -1,6 +1,6 @@
 package io.swarmd.csi;
 
-import io.swarmd.csi.DriverPlace.SharedFolder;
+import io.swarmd.csi.DriverEndpoint.SharedFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.ClosedWatchServiceException;
@@ -51,7 +51,7 @@ public final class DriverFolder implements DriverSource {
   }
 
   @Override
-  public void watch(Consumer<List<DriverPlace>> found) {
+  public void watch(Consumer<List<DriverEndpoint>> found) {
     Thread.ofPlatform().name("storage-drivers").daemon().start(() -> {
       try {
         while (true) {
@@ -64,7 +64,7 @@ public final class DriverFolder implements DriverSource {
       } catch (ClosedWatchServiceException closed) {
         log.debug("the folder {} is no longer watched", folder);
       } catch (IOException | UncheckedIOException unreadable) {
-        log.warn("storage drivers that come or go in {} are not noticed until swarmd is started again: {}", folder,
+        log.warn("CSI plugins that come or go in {} are not noticed until swarmd is started again: {}", folder,
             unreadable.getMessage());
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
@@ -72,7 +72,7 @@ public final class DriverFolder implements DriverSource {
     });
   }
 
-  private List<DriverPlace> drivers() throws IOException {
+  private List<DriverEndpoint> drivers() throws IOException {
     watch(folder);
     try (Stream<Path> entries = Files.list(folder)) {
       return entries.sorted().filter(this::isDriver).map(DriverFolder::place).toList();
@@ -97,8 +97,8 @@ public final class DriverFolder implements DriverSource {
     }
   }
 
-  private static DriverPlace place(Path driver) {
-    return new DriverPlace(driver.getFileName().toString(), driver.resolve(SOCKET), same(driver.resolve("staged")),
+  private static DriverEndpoint place(Path driver) {
+    return new DriverEndpoint(driver.getFileName().toString(), driver.resolve(SOCKET), same(driver.resolve("staged")),
         same(driver.resolve("published")));
   }
 

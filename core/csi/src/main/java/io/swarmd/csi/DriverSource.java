@@ -3,7 +3,7 @@ package io.swarmd.csi;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Finds storage drivers of one kind on this node. */
+/** Finds CSI plugins of one kind on this node. */
 public interface DriverSource extends AutoCloseable {
 
   /**
@@ -12,7 +12,7 @@ public interface DriverSource extends AutoCloseable {
    * @param found receives all drivers: soon after the start, and then after every change, also when a driver was only started
    *     again
    */
-  void watch(Consumer<List<DriverPlace>> found);
+  void watch(Consumer<List<DriverEndpoint>> found);
 
   @Override
   void close();

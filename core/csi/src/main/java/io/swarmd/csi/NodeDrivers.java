@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The storage drivers found on this machine. Each has a connection of its own, so that one that hangs does not hold up the
+ * The CSI plugins found on this machine. Each has a connection of its own, so that one that hangs does not hold up the
  * others. What a driver said of itself stays valid while it is started again.
  */
 public final class NodeDrivers implements NodeStorage {
@@ -42,7 +42,7 @@ public final class NodeDrivers implements NodeStorage {
   /** Not virtual threads: a file system that does not answer would hold up all of them. */
   private final ExecutorService files =
       Executors.newCachedThreadPool(Thread.ofPlatform().name("storage-files").daemon().factory());
-  private final Map<DriverSource, List<DriverPlace>> found = new HashMap<>();
+  private final Map<DriverSource, List<DriverEndpoint>> found = new HashMap<>();
   private final CompletableFuture<Void> firstAnswers = new CompletableFuture<>();
   /** By their plain names. Replaced as a whole, so that any thread can read it. */
   private volatile Map<String, LocalDriver> drivers = Map.of();
@@ -72,7 +72,7 @@ public final class NodeDrivers implements NodeStorage {
     listeners.forEach(Runnable::run);
   }
 
-  private void found(DriverSource source, List<DriverPlace> places) {
+  private void found(DriverSource source, List<DriverEndpoint> places) {
     found.put(source, places);
     Map<String, LocalDriver> now = new LinkedHashMap<>();
     sources.stream().flatMap(each -> found.getOrDefault(each, List.of()).stream()).forEach(place ->
@@ -98,7 +98,7 @@ public final class NodeDrivers implements NodeStorage {
   /** One driver and what it last said of itself. Its state belongs to the loop. */
   private final class LocalDriver {
 
-    private final DriverPlace place;
+    private final DriverEndpoint place;
     private final Driver client;
     private final VolumeMounts mounts;
     private volatile Optional<DriverAbilities> abilities = Optional.empty();
@@ -109,7 +109,7 @@ public final class NodeDrivers implements NodeStorage {
     private int failures;
     private Timer again = () -> { };
 
-    LocalDriver(DriverPlace place) {
+    LocalDriver(DriverEndpoint place) {
       this.place = place;
       this.client = Driver.at(place.socket(), () -> loop.execute(() -> {
         ended = true;
@@ -139,7 +139,7 @@ public final class NodeDrivers implements NodeStorage {
 
     private void answered(DriverAbilities answer) {
       if (ended || failures > 0 || !abilities.equals(Optional.of(answer))) {
-        log.info("storage driver {} is ready", place.name());
+        log.info("CSI plugin {} is ready", place.name());
         if (abilities.isPresent()) {
           mounts.confirmed().clear();
         }
@@ -152,7 +152,7 @@ public final class NodeDrivers implements NodeStorage {
 
     private void failed(Throwable failure) {
       if (failures == 0) {
-        log.info("storage driver {} is not ready: {}", place.name(), DriverFailure.reason(failure));
+        log.info("CSI plugin {} is not ready: {}", place.name(), DriverFailure.reason(failure));
       }
       failures++;
       again.cancel();
@@ -183,7 +183,7 @@ public final class NodeDrivers implements NodeStorage {
     NodeCSIInfo.Builder info = NodeCSIInfo.newBuilder().setPluginName(driver).setNodeId(answer.getNodeId())
         .setMaxVolumesPerNode(answer.getMaxVolumesPerNode());
     if (answer.hasAccessibleTopology()) {
-      info.setAccessibleTopology(VolumeTerms.fromDriver(answer.getAccessibleTopology()));
+      info.setAccessibleTopology(CsiConversions.fromDriver(answer.getAccessibleTopology()));
     }
     return info.build();
   }

@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The storage drivers of a node, as its agent uses them. No method blocks. Every call may be repeated; see {@link DriverFailure}
+ * The CSI plugins of a node, as its agent uses them. No method blocks. Every call may be repeated; see {@link DriverFailure}
  * for what follows from a failure.
  */
 public interface NodeStorage extends AutoCloseable {
 
-  /** A node without storage drivers. */
+  /** A node without CSI plugins. */
   NodeStorage NONE = new NodeStorage() {
 
     @Override

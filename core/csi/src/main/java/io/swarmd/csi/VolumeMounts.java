@@ -8,7 +8,7 @@ import io.swarmd.api.csi.NodePublishVolumeRequest;
 import io.swarmd.api.csi.NodeStageVolumeRequest;
 import io.swarmd.api.csi.NodeUnpublishVolumeRequest;
 import io.swarmd.api.csi.NodeUnstageVolumeRequest;
-import io.swarmd.csi.DriverPlace.SharedFolder;
+import io.swarmd.csi.DriverEndpoint.SharedFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
  * @param files runs work on files, which may block
  * @param confirmed the ids of the volumes that the driver has mounted since it last started; thread-safe
  */
-record VolumeMounts(DriverPlace place, Driver driver, Executor files, Set<String> confirmed) {
+record VolumeMounts(DriverEndpoint place, Driver driver, Executor files, Set<String> confirmed) {
 
   private static final Pattern SAFE_ID = Pattern.compile("\\w[\\w.-]*");
 
@@ -49,7 +49,7 @@ record VolumeMounts(DriverPlace place, Driver driver, Executor files, Set<String
 
   private CompletableFuture<DriverAbilities.OnNode> onNode() {
     return driver.abilities().thenApply(abilities -> abilities.node().orElseThrow(() -> Status.UNIMPLEMENTED
-        .withDescription("storage driver " + place.name() + " mounts no volumes on this node").asRuntimeException()));
+        .withDescription("CSI plugin " + place.name() + " mounts no volumes on this node").asRuntimeException()));
   }
 
   CompletableFuture<Path> mount(VolumeAssignment volume, Map<String, String> secrets) {
@@ -94,7 +94,7 @@ record VolumeMounts(DriverPlace place, Driver driver, Executor files, Set<String
     return driver.call(NodeGrpc.getNodeStageVolumeMethod(), NodeStageVolumeRequest.newBuilder()
         .setVolumeId(volume.getVolumeId()).putAllPublishContext(volume.getPublishContextMap())
         .setStagingTargetPath(staging(volume).driver().toString())
-        .setVolumeCapability(VolumeTerms.capability(volume.getAccessMode()))
+        .setVolumeCapability(CsiConversions.capability(volume.getAccessMode()))
         .putAllSecrets(secrets).putAllVolumeContext(volume.getVolumeContextMap()).build());
   }
 
@@ -102,7 +102,7 @@ record VolumeMounts(DriverPlace place, Driver driver, Executor files, Set<String
     return driver.call(NodeGrpc.getNodePublishVolumeMethod(), NodePublishVolumeRequest.newBuilder()
         .setVolumeId(volume.getVolumeId()).putAllPublishContext(volume.getPublishContextMap())
         .setStagingTargetPath(staged).setTargetPath(target(volume).driver().toString())
-        .setVolumeCapability(VolumeTerms.capability(volume.getAccessMode()))
+        .setVolumeCapability(CsiConversions.capability(volume.getAccessMode()))
         .setReadonly(volume.getAccessMode().getSharing() == Sharing.READ_ONLY)
         .putAllSecrets(secrets).putAllVolumeContext(volume.getVolumeContextMap()).build());
   }
@@ -111,7 +111,7 @@ record VolumeMounts(DriverPlace place, Driver driver, Executor files, Set<String
   private Path usable(VolumeAssignment volume) {
     Path target = target(volume).node();
     if (!MountTable.isMounted(target)) {
-      throw Status.FAILED_PRECONDITION.withDescription("storage driver " + place.name() + " mounted nothing at " + target
+      throw Status.FAILED_PRECONDITION.withDescription("CSI plugin " + place.name() + " mounted nothing at " + target
           + ": if it runs in a container, mount " + place.published().node().getParent()
           + " into it at the same path, with bind-propagation=rshared").asRuntimeException();
     }

@@ -1,2 +1,2 @@
-/** Storage drivers: how they are called by the Container Storage Interface, and how those of a node are found. */
+/** CSI plugins: how they are called by the Container Storage Interface, and how those of a node are found. */
 package io.swarmd.csi;

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DriverTest {
 
   private static final CreateVolumeRequest DATA = CreateVolumeRequest.newBuilder().setName("data")
-      .addVolumeCapabilities(VolumeTerms.capability(VolumeAccessMode.getDefaultInstance())).build();
+      .addVolumeCapabilities(CsiConversions.capability(VolumeAccessMode.getDefaultInstance())).build();
 
   @TempDir
   Path folder;

@@ -69,10 +69,10 @@ class NodeDriversTest {
   /** Makes a volume and attaches it to the node, as the leader does. */
   private void makeVolume() {
     drivers.call(ControllerCalls.call("folders", ControllerGrpc.getCreateVolumeMethod(), CreateVolumeRequest.newBuilder()
-        .setName("data").addVolumeCapabilities(VolumeTerms.capability(DATA.getAccessMode())).build())).join();
+        .setName("data").addVolumeCapabilities(CsiConversions.capability(DATA.getAccessMode())).build())).join();
     drivers.call(ControllerCalls.call("folders", ControllerGrpc.getControllerPublishVolumeMethod(),
         ControllerPublishVolumeRequest.newBuilder().setVolumeId("id-data").setNodeId("n1")
-            .setVolumeCapability(VolumeTerms.capability(DATA.getAccessMode())).build())).join();
+            .setVolumeCapability(CsiConversions.capability(DATA.getAccessMode())).build())).join();
   }
 
   private List<String> nodeCalls() throws IOException {

@@ -145,7 +145,7 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
     return keys(networks, NetworkAttachmentConfig::getTarget);
   }
 
-  /** During a careful update, new tasks are made of the previous spec too. */
+  /** During a rollout, new tasks are made of the previous spec too. */
   private static <R> List<R> inUse(Service service, Function<ContainerSpec, List<R>> references) {
     List<R> present = references.apply(service.getSpec().getTask().getContainer());
     return !SlotVersions.differ(service) ? present

@@ -14,7 +14,8 @@ final class RepeatCommand {
   static String of(Method test, String options) {
     Class<?> type = test.getDeclaringClass();
     String name = type.getName().substring(type.getName().lastIndexOf('.') + 1);
-    return "mvn -q test -pl %s -Dtest='%s#%s' %s".formatted(Checkout.ROOT.relativize(moduleFolder(type)), name, test.getName(), options);
+    return "mvn -q test -pl %s -Dtest='%s#%s' %s".formatted(Checkout.ROOT.relativize(moduleFolder(type)), name, test.getName(),
+        options);
   }
 
   /** Test classes lie in {@code MODULE/target/test-classes}. */

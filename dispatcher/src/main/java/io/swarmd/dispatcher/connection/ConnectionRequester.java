@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks a node to open a connection to this manager, from one of its tasks or storage drivers, or its images. Logs who reaches
+ * Asks a node to open a connection to this manager, from one of its tasks or CSI plugins, or its images. Logs who reaches
  * into tasks (dispatch sheet, 12.2).
  */
 final class ConnectionRequester {
@@ -89,12 +89,12 @@ final class ConnectionRequester {
         : (Rights.of(user, Teams.policy(view)).admin() ? "" : team)).orElse("");
   }
 
-  /** Only managers call storage drivers and ask for images and volumes, and only over their own sockets. */
+  /** Only managers call CSI plugins and ask for images and volumes, and only over their own sockets. */
   private Optional<String> openToNode(StoreView view, ToTask message, ConnectionEnd<FromTask> client, Caller caller) {
     String nodeId = message.getOpen().getNodeId();
     if (!caller.isLocal()) {
       client.fail(Status.PERMISSION_DENIED.withDescription(
-          (message.getOpen().hasDriver() ? "storage drivers are"
+          (message.getOpen().hasDriver() ? "CSI plugins are"
               : message.getOpen().hasVolume() ? "the volumes of a node are" : "the images of a node are")
               + " for managers alone"));
       return Optional.empty();
@@ -116,7 +116,7 @@ final class ConnectionRequester {
     }
   }
 
-  /** @param taskId empty for storage drivers, images and volumes */
+  /** @param taskId empty for CSI plugins, images and volumes */
   private void ask(String id, String nodeId, String taskId, String share) {
     ConnectionRequest.Builder request = ConnectionRequest.newBuilder().setConnectionId(id).setTaskId(taskId).setShare(share);
     group.members().stream().filter(member -> member.raftId() == group.ownRaftId()).findFirst()

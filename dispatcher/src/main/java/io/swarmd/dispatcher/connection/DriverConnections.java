@@ -9,7 +9,7 @@ import io.swarmd.api.v1.OpenConnection;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Calls controllers of storage drivers on nodes, each over a connection of its own (dispatch sheet, 12.6). Thread-safe. */
+/** Calls controllers of CSI plugins on nodes, each over a connection of its own (dispatch sheet, 12.6). Thread-safe. */
 public final class DriverConnections {
 
   /** Nodes let a driver work for two minutes, and need some time to connect. */

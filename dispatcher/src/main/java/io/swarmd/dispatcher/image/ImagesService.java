@@ -23,7 +23,7 @@ import io.swarmd.api.v1.RemoveImages;
 import io.swarmd.api.v1.StoredImage;
 import io.swarmd.dispatcher.connection.ImageConnections;
 import io.swarmd.dispatcher.image.NodeQuery.Outcome;
-import io.swarmd.dispatcher.image.PassingTurns.Journey;
+import io.swarmd.dispatcher.image.RelayLimiter.Journey;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.model.image.ImageName;
@@ -53,7 +53,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
 
   private final Store store;
   private final ImageConnections nodes;
-  private final PassingTurns turns = new PassingTurns(IMAGES_AT_ONCE);
+  private final RelayLimiter turns = new RelayLimiter(IMAGES_AT_ONCE);
 
   public ImagesService(Store store, ImageConnections nodes) {
     this.store = store;

@@ -6,7 +6,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.node.NodeFitness;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
@@ -116,7 +116,7 @@ final class ChangeRouter {
       work().wantService(id);
       return;
     }
-    ServiceMode mode = ServiceMode.of(PresentService.of(service));
+    ServiceMode mode = ServiceMode.of(EffectiveService.of(service));
     if (mode.everyNode()) {
       state.globals().add(id);
     }

@@ -7,7 +7,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.rollout.SlotVersions;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.Slot;
@@ -17,7 +17,7 @@ import io.swarmd.orchestrator.global.GlobalPlan;
 import io.swarmd.orchestrator.rebalance.Rebalancer;
 import io.swarmd.orchestrator.replicated.ReplicaSlot;
 import io.swarmd.orchestrator.replicated.ReplicatedPlan;
-import io.swarmd.orchestrator.rollout.SetPlans;
+import io.swarmd.orchestrator.rollout.TaskSetPlans;
 import io.swarmd.orchestrator.slot.Slots;
 import io.swarmd.orchestrator.sticky.StickyPlan;
 import io.swarmd.orchestrator.update.UpdateSupervisor;
@@ -72,7 +72,7 @@ final class ServiceReconciler {
 
   void reconcile(String serviceId, StoreView view, Instant now) {
     Collection<Task> tasks = view.find(Index.TASK_BY_SERVICE, serviceId);
-    Optional<Service> service = view.get(Table.SERVICE, serviceId).map(PresentService::of);
+    Optional<Service> service = view.get(Table.SERVICE, serviceId).map(EffectiveService::of);
     if (service.isEmpty()) {
       remove(serviceId, tasks.stream().map(Slot::of).collect(Collectors.toCollection(LinkedHashSet::new)));
       return;
@@ -133,7 +133,7 @@ final class ServiceReconciler {
   private void replicated(Service service, Collection<Task> tasks, StoreView view, Instant now) {
     String id = service.getId();
     Map<Long, ReplicatedPlan> plans =
-        SetPlans.replicated(service, tasks, (replicas, ofSet) -> plan(service, replicas, ofSet, view));
+        TaskSetPlans.replicated(service, tasks, (replicas, ofSet) -> plan(service, replicas, ofSet, view));
     LinkedHashMap<Slot, List<Task>> kept = new LinkedHashMap<>();
     plans.forEach((set, plan) -> {
       fill(service, set, plan.create().stream().map(number -> Slot.numbered(id, number)).toList(), view, now);
@@ -158,7 +158,7 @@ final class ServiceReconciler {
     // Tasks on nodes that are left out are shut down, as those on removed nodes are.
     List<Node> nodes = view.all(Table.NODE).stream().filter(new ServiceConstraints(Teams.constraints(service, view))::met)
         .toList();
-    GlobalPlan plan = SetPlans.global(service, nodes, tasks, slot -> slots.updatable(service, slot));
+    GlobalPlan plan = TaskSetPlans.global(service, nodes, tasks, slot -> slots.updatable(service, slot));
     fill(service, 0, plan.create().stream().map(node -> Slot.onNode(id, node)).toList(), view, now);
     plan.shutDown().forEach((node, stopping) ->
         launch(Slot.onNode(id, node), Writes.desire(stopping, TaskState.SHUTDOWN)));

@@ -8,7 +8,7 @@ import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.rollout.SlotVersions;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
@@ -79,7 +79,7 @@ final class SlotReconciler {
       launch(slot, Writes.desire(tasks, TaskState.REMOVE), EnumSet.of(Reason.CHECK), Landing.NOTHING);
       return;
     }
-    Service service = PresentService.of(found.get());
+    Service service = EffectiveService.of(found.get());
     if (reason == Reason.MOVE && slot.equals(Worklist.whole(service.getId()))
         || (reason == Reason.MOVE || reason == Reason.CHECK) && rebalancer.owns(service, tasks, view)) {
       rebalancer.look(service, slot, view, now);

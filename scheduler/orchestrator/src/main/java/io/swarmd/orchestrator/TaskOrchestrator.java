@@ -4,7 +4,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.loop.Environment;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.task.Slot;
@@ -168,11 +168,11 @@ public final class TaskOrchestrator implements ControlLoop {
       for (Task task : view.all(Table.TASK)) {
         if (!task.getServiceId().isEmpty()) {
           failures.attempt(task.getServiceId(), now,
-              () -> takeUp(task, view.get(Table.SERVICE, task.getServiceId()).map(PresentService::of), now));
+              () -> takeUp(task, view.get(Table.SERVICE, task.getServiceId()).map(EffectiveService::of), now));
         }
       }
       for (Service service : view.all(Table.SERVICE)) {
-        failures.attempt(service.getId(), now, () -> takeUp(PresentService.of(service), view, now));
+        failures.attempt(service.getId(), now, () -> takeUp(EffectiveService.of(service), view, now));
       }
     }
 

@@ -19,7 +19,7 @@ import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.loop.SimulatedEnvironment;
-import io.swarmd.model.scaling.AskedCount;
+import io.swarmd.model.scaling.RequestedReplicas;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
@@ -146,7 +146,7 @@ class UpdateTest {
   }
 
   void scalerSets(long count) {
-    rig.update(Table.SERVICE, "s", service -> service.toBuilder().setSpec(AskedCount.withCount(service.getSpec(), count)).build())
+    rig.update(Table.SERVICE, "s", service -> service.toBuilder().setSpec(RequestedReplicas.withCount(service.getSpec(), count)).build())
         .settle();
     agentsActUntilQuiet(TaskState.RUNNING);
   }

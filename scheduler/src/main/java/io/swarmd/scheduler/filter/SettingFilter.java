@@ -1,16 +1,16 @@
 package io.swarmd.scheduler.filter;
 
 import io.swarmd.api.Task;
-import io.swarmd.model.container.SettingNeed;
+import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.scheduler.host.GpuChoice;
 import io.swarmd.scheduler.host.Host;
 import java.util.Optional;
 
 /** The node can give containers what labels of the service ask for, such as a GPU. Stock Docker Engines ignore such labels. */
-record SettingFilter(SettingNeed need, GpuChoice gpus) implements Filter {
+record SettingFilter(NodeRequirement need, GpuChoice gpus) implements Filter {
 
   static Optional<SettingFilter> of(Task task) {
-    return SettingNeed.of(task.getServiceAnnotations()).map(need -> new SettingFilter(need, GpuChoice.of(task)));
+    return NodeRequirement.of(task.getServiceAnnotations()).map(need -> new SettingFilter(need, GpuChoice.of(task)));
   }
 
   @Override

@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
  */
 record VolumeRules(Used used, RequestedVolume mount, Hosts hosts) {
 
-  /** Releases of Docker Engine that do not report their storage drivers. */
+  /** Releases of Docker Engine that do not report their CSI plugins. */
   private static final Pattern BLIND_ENGINE = Pattern.compile("(26\\.[1-9]|27\\.\\d|28\\.[01])\\b.*");
 
   /** Why it does not suit; empty if it does. */
@@ -121,7 +121,7 @@ record VolumeRules(Used used, RequestedVolume mount, Hosts hosts) {
     if (there.isEmpty()) {
       String engine = host.node().getDescription().getEngine().getEngineVersion();
       return Optional.of(isEngine && BLIND_ENGINE.matcher(engine).matches()
-          ? "Docker Engine " + engine + " does not report storage drivers, 28.2 does" : "no storage driver " + driver);
+          ? "Docker Engine " + engine + " does not report CSI plugins, 28.2 does" : "no CSI plugin " + driver);
     }
     // Docker Engines do not tell what their drivers say of the place.
     boolean isAnywhere = used.volume().getVolumeInfo().getAccessibleTopologyCount() == 0

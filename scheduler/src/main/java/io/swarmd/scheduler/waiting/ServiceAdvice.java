@@ -16,7 +16,7 @@ import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.WaitingReason;
 import io.swarmd.model.constraint.Constraint;
 import io.swarmd.model.constraint.KnownKeys;
-import io.swarmd.model.container.SettingNeed;
+import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.model.engine.EngineNeed;
 import io.swarmd.model.network.HostNetwork;
 import io.swarmd.model.network.NetworkTraits;
@@ -179,7 +179,7 @@ final class ServiceAdvice {
   }
 
   private static Optional<String> ofSettings(Annotations service, List<Node> nodes) {
-    return SettingNeed.of(service).flatMap(need -> {
+    return NodeRequirement.of(service).flatMap(need -> {
       List<Optional<String>> missing = nodes.stream().map(node -> need.missingOn(node.getDescription())).distinct().toList();
       return missing.contains(Optional.<String>empty()) ? Optional.empty()
           : Optional.of("add a node that can do " + need.text() + ": no other can ("

@@ -8,7 +8,7 @@ import io.swarmd.model.access.QuotaUse;
 import io.swarmd.model.access.TeamNodes;
 import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.node.NetworkCarrier;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.scheduler.filter.ReadyFilter;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -37,12 +37,12 @@ final class TeamAdvice {
   }
 
   private static Optional<String> onQuota(Team team, Service service, long nodes, StoreView view) {
-    ServiceSpec spec = PresentService.of(service).getSpec();
+    ServiceSpec spec = EffectiveService.of(service).getSpec();
     long sets = service.getRollout().getNextSet() != 0 ? 2 : 1;
     long tasks = switch (spec.getModeCase()) {
       case REPLICATED -> spec.getReplicated().getReplicas() * sets;
       case REPLICATED_JOB -> Math.min(spec.getReplicatedJob().getMaxConcurrent(), spec.getReplicatedJob().getTotalCompletions());
-      case GLOBAL, GLOBAL_JOB -> PresentService.isStopped(spec) ? 0 : nodes;
+      case GLOBAL, GLOBAL_JOB -> EffectiveService.isStopped(spec) ? 0 : nodes;
       case MODE_NOT_SET -> 0;
     };
     if (tasks == 0 || !QuotaUse.isLimited(team)) {

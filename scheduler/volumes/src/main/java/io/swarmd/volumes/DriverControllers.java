@@ -6,13 +6,13 @@ import io.swarmd.api.v1.DriverCall;
 import io.swarmd.store.Store;
 import java.util.concurrent.CompletableFuture;
 
-/** The controllers of storage drivers, which are on nodes. */
+/** The controllers of CSI plugins, which are on nodes. */
 @FunctionalInterface
 public interface DriverControllers {
 
-  /** For clusters whose nodes have no storage drivers. */
+  /** For clusters whose nodes have no CSI plugins. */
   DriverControllers NONE = (nodeId, call) -> CompletableFuture.failedFuture(
-      Status.UNAVAILABLE.withDescription("this cluster has no storage drivers").asRuntimeException());
+      Status.UNAVAILABLE.withDescription("this cluster has no CSI plugins").asRuntimeException());
 
   /**
    * Has a node call the controller of one of its drivers. Does not block. A failure of the driver is an answer. If the node

@@ -19,8 +19,8 @@ import io.swarmd.api.csi.DeleteVolumeRequest;
 import io.swarmd.api.v1.DriverAnswer;
 import io.swarmd.api.v1.DriverCall;
 import io.swarmd.csi.ControllerCalls;
+import io.swarmd.csi.CsiConversions;
 import io.swarmd.csi.DriverAbilities.Controller;
-import io.swarmd.csi.VolumeTerms;
 import io.swarmd.model.volume.VolumeStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -61,7 +61,7 @@ record StepCall(DriverCall call, Function<DriverAnswer, StepResult> result) {
           answer -> new StepResult.Created(info(answer.getVolume(), spec)));
       case VolumeStep.Attach(String nodeId) -> call(volume, ControllerGrpc.getControllerPublishVolumeMethod(),
           ControllerPublishVolumeRequest.newBuilder().setVolumeId(id).setNodeId(nodeName(nodeId, volume))
-              .setVolumeCapability(VolumeTerms.capability(spec.getAccessMode())).putAllSecrets(secrets)
+              .setVolumeCapability(CsiConversions.capability(spec.getAccessMode())).putAllSecrets(secrets)
               .putAllVolumeContext(volume.getVolumeInfo().getVolumeContextMap()).build(),
           answer -> new StepResult.Attached(nodeId, answer.getPublishContextMap()));
       case VolumeStep.Detach(String nodeId) -> call(volume, ControllerGrpc.getControllerUnpublishVolumeMethod(),
@@ -98,14 +98,14 @@ record StepCall(DriverCall call, Function<DriverAnswer, StepResult> result) {
 
   private static CreateVolumeRequest creation(VolumeSpec spec, Map<String, String> secrets) {
     CreateVolumeRequest.Builder request = CreateVolumeRequest.newBuilder().setName(spec.getAnnotations().getName())
-        .addVolumeCapabilities(VolumeTerms.capability(spec.getAccessMode()))
+        .addVolumeCapabilities(CsiConversions.capability(spec.getAccessMode()))
         .putAllParameters(spec.getDriver().getOptionsMap()).putAllSecrets(secrets);
     if (spec.hasCapacityRange()) {
       request.setCapacityRange(CapacityRange.newBuilder().setRequiredBytes(spec.getCapacityRange().getRequiredBytes())
           .setLimitBytes(spec.getCapacityRange().getLimitBytes()));
     }
     if (spec.hasAccessibilityRequirements()) {
-      request.setAccessibilityRequirements(VolumeTerms.requirement(spec.getAccessibilityRequirements()));
+      request.setAccessibilityRequirements(CsiConversions.requirement(spec.getAccessibilityRequirements()));
     }
     return request.build();
   }
@@ -115,7 +115,7 @@ record StepCall(DriverCall call, Function<DriverAnswer, StepResult> result) {
       throw Status.INTERNAL.withDescription("the driver made a volume without an id").asRuntimeException();
     }
     List<Topology> required = spec.getAccessibilityRequirements().getRequisiteList();
-    List<Topology> places = made.getAccessibleTopologyList().stream().map(VolumeTerms::fromDriver).toList();
+    List<Topology> places = made.getAccessibleTopologyList().stream().map(CsiConversions::fromDriver).toList();
     if (!required.isEmpty() && !places.isEmpty()
         && places.stream().noneMatch(place -> required.stream().anyMatch(wanted -> overlap(place, wanted)))) {
       throw Status.FAILED_PRECONDITION.withDescription("the driver made the volume " + made.getVolumeId() + " in "

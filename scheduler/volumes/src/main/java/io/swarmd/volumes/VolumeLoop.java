@@ -90,7 +90,7 @@ public final class VolumeLoop extends Reconciler<String> {
       if (!hasLed) {
         progress(volume.getId()).inherit(VolumeStep.of(volume, view), now);
       }
-      look(volume.getId());
+      enqueue(volume.getId());
     }
     hasLed = true;
   }
@@ -102,9 +102,9 @@ public final class VolumeLoop extends Reconciler<String> {
         if (change instanceof Change.Updated<?> updated && !volume.getSpec().equals(((Volume) updated.old()).getSpec())) {
           tryAgain(volume);
         }
-        look(volume.getId());
+        enqueue(volume.getId());
       }
-      case Task task -> task.getVolumesList().forEach(given -> look(given.getId()));
+      case Task task -> task.getVolumesList().forEach(given -> enqueue(given.getId()));
       case Secret secret -> after.all(Table.VOLUME).stream().filter(volume -> volume.getSpec().getSecretsList().stream()
           .anyMatch(named -> named.getSecret().equals(secret.getId()))).forEach(this::tryAgain);
       case Node node -> nodeChanged(node, change, after);
@@ -114,7 +114,7 @@ public final class VolumeLoop extends Reconciler<String> {
 
   private void tryAgain(Volume volume) {
     progress(volume.getId()).tryAgain();
-    look(volume.getId());
+    enqueue(volume.getId());
   }
 
   private VolumeProgress progress(String volumeId) {
@@ -129,7 +129,7 @@ public final class VolumeLoop extends Reconciler<String> {
     boolean sameState = !(change instanceof Change.Deleted<?>)
         && node.getStatus().getState() == before.getStatus().getState();
     if (!sameState) {
-      after.find(Index.VOLUME_BY_NODE, node.getId()).forEach(volume -> look(volume.getId()));
+      after.find(Index.VOLUME_BY_NODE, node.getId()).forEach(volume -> enqueue(volume.getId()));
     }
     Set<String> touched = Stream.of(node, before).flatMap(VolumeLoop::drivers).collect(Collectors.toSet());
     if (touched.isEmpty() || sameDrivers && sameState) {
@@ -157,13 +157,13 @@ public final class VolumeLoop extends Reconciler<String> {
       if (volume.isRunning(next.to())) {
         end(volume);
         take(next, volume, now);
-        look(next.volumeId());
+        enqueue(next.volumeId());
       }
     }
   }
 
   private void end(VolumeProgress volume) {
-    drivers.release(volume.running().orElseThrow().driver()).ifPresent(this::look);
+    drivers.release(volume.running().orElseThrow().driver()).ifPresent(this::enqueue);
     volume.end();
   }
 
@@ -210,7 +210,7 @@ public final class VolumeLoop extends Reconciler<String> {
     });
     if (progress.running().isPresent()) {
       // The states stay as they are, so that a new leader would know of the call.
-      lookAt(volume.getId(), progress.running().get().limit());
+      enqueueAt(volume.getId(), progress.running().get().limit());
       return;
     }
     Optional<Unit> upkeep = upkeep(volume, progress, view, now);
@@ -225,7 +225,7 @@ public final class VolumeLoop extends Reconciler<String> {
 
   private void writeAndGoOn(Volume volume, Unit unit) {
     write(volume.getId(), unit);
-    look(volume.getId());
+    enqueue(volume.getId());
   }
 
   /** What can be written without the driver. */
@@ -234,18 +234,18 @@ public final class VolumeLoop extends Reconciler<String> {
       // The driver was never asked to make it.
       return Optional.of(StepResult.delete(volume));
     }
-    Volume noted = Upkeep.noted(volume, view);
+    Volume noted = PublishStatusRules.noted(volume, view);
     if (noted != volume) {
       return Optional.of(Unit.of(volume.getId(), new Unit.Update<>(Table.VOLUME, noted)));
     }
-    List<String> unused = Upkeep.unusedOn(volume, view);
+    List<String> unused = PublishStatusRules.unusedOn(volume, view);
     progress.unusedOnlyOn(unused);
     for (String node : unused) {
       Instant until = progress.unusedSince(node, now).plus(KEPT);
-      if (!until.isAfter(now) || !Upkeep.isExpectedBack(volume, node, view)) {
-        return Optional.of(Upkeep.free(volume.getId(), node));
+      if (!until.isAfter(now) || !PublishStatusRules.isExpectedBack(volume, node, view)) {
+        return Optional.of(PublishStatusRules.free(volume.getId(), node));
       }
-      lookAt(volume.getId(), until);
+      enqueueAt(volume.getId(), until);
     }
     return Optional.empty();
   }
@@ -259,7 +259,7 @@ public final class VolumeLoop extends Reconciler<String> {
         begin(step, volume, progress, view, now);
         return;
       }
-      at.ifPresent(later -> lookAt(volume.getId(), later));
+      at.ifPresent(later -> enqueueAt(volume.getId(), later));
     }
   }
 
@@ -269,7 +269,7 @@ public final class VolumeLoop extends Reconciler<String> {
     Optional<StepResult> done = abilities.flatMap(known -> StepCall.withoutCall(step, volume, known));
     if (done.isPresent()) {
       progress.succeeded(step, done.get());
-      look(volume.getId());
+      enqueue(volume.getId());
       return;
     }
     Optional<String> node = ControllerNodes.of(step, volume, progress.failures(step), view);
@@ -288,7 +288,7 @@ public final class VolumeLoop extends Reconciler<String> {
 
   private void fail(VolumeStep step, Volume volume, VolumeProgress progress, Throwable failure, Instant now) {
     progress.failed(step, driverOf(volume), failure, now);
-    look(volume.getId());
+    enqueue(volume.getId());
   }
 
   private void call(VolumeStep step, Volume volume, VolumeProgress progress, String nodeId, StoreView view, Instant now) {
@@ -298,7 +298,7 @@ public final class VolumeLoop extends Reconciler<String> {
           drivers.abilities(driver).isEmpty() ? Optional.empty() : Optional.of(StepCall.of(step, volume, view));
       Running running = Running.of(step, driver, wanted, now);
       progress.begin(running);
-      lookAt(volume.getId(), running.limit());
+      enqueueAt(volume.getId(), running.limit());
       DriverCall call = wanted.map(StepCall::call).orElseGet(() -> ControllerCalls.call(volume.getSpec().getDriver().getName(),
           ControllerGrpc.getControllerGetCapabilitiesMethod(), ControllerGetCapabilitiesRequest.getDefaultInstance()));
       CompletableFuture<DriverAnswer> answer = controllers.call(nodeId, call);
@@ -308,7 +308,7 @@ public final class VolumeLoop extends Reconciler<String> {
       });
     } catch (RuntimeException missing) {
       progress.end();
-      drivers.release(driver).ifPresent(this::look);
+      drivers.release(driver).ifPresent(this::enqueue);
       fail(step, volume, progress, missing, now);
     }
   }

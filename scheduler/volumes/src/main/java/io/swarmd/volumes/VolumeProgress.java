@@ -99,7 +99,7 @@ final class VolumeProgress {
   }
 
   private static String text(VolumeStep step, String driver, String reason) {
-    String ofDriver = "storage driver " + driver + ": " + reason;
+    String ofDriver = "CSI plugin " + driver + ": " + reason;
     return switch (step) {
       case VolumeStep.Attach attach -> "error publishing volume: " + ofDriver;
       case VolumeStep.Detach detach -> "error unpublishing volume: " + ofDriver;

@@ -1,2 +1,2 @@
-/** Has storage drivers make, attach, detach and delete cluster volumes. Runs on the leader. */
+/** Has CSI plugins make, attach, detach and delete cluster volumes. Runs on the leader. */
 package io.swarmd.volumes;

@@ -119,7 +119,7 @@ class VolumeLoopTest {
   @Tag("cluster-volumes-2")
   void aMissingDriverIsNamedAndOthersGoOn() {
     cluster.put(Table.VOLUME, volume("lost", "nobody", volume -> { }), volume("data")).settle();
-    assertThat(stored("lost").getMessage()).isEqualTo("storage driver nobody: no node that is up has its controller");
+    assertThat(stored("lost").getMessage()).isEqualTo("CSI plugin nobody: no node that is up has its controller");
     assertThat(VolumeStates.isCreated(stored("data"))).isTrue();
     Node late = node("n4").toBuilder()
         .setDescription(node("n4").getDescription().toBuilder().addCsiControllers("nobody:latest")).build();
@@ -133,7 +133,7 @@ class VolumeLoopTest {
   void whatTheDriverRefusesIsNotRepeated() {
     drivers.fail("CreateVolume", Status.OUT_OF_RANGE.withDescription("too large"));
     cluster.put(Table.VOLUME, volume("data")).settle();
-    assertThat(stored("data").getMessage()).isEqualTo("storage driver d: too large");
+    assertThat(stored("data").getMessage()).isEqualTo("CSI plugin d: too large");
     drivers.takeCalls();
     cluster.pass(Duration.ofDays(1)).settle();
     assertThat(drivers.takeCalls()).isEmpty();
@@ -146,7 +146,7 @@ class VolumeLoopTest {
   void whatMayPassIsRepeatedLater() {
     drivers.fail("CreateVolume", Status.UNAVAILABLE.withDescription("one"), Status.UNAVAILABLE.withDescription("two"));
     cluster.put(Table.VOLUME, volume("data")).settle();
-    assertThat(stored("data").getMessage()).isEqualTo("storage driver d: one");
+    assertThat(stored("data").getMessage()).isEqualTo("CSI plugin d: one");
     cluster.pass(Duration.ofMillis(99)).settle();
     assertThat(drivers.takeCalls()).containsExactly("capabilities", "create data");
     cluster.pass(Duration.ofMillis(1)).settle().pass(Duration.ofMillis(199)).settle();
@@ -219,7 +219,7 @@ class VolumeLoopTest {
     cluster.put(Table.TASK, task("t", "n2", "data", TaskState.ASSIGNED));
     cluster.put(Table.VOLUME, made("data", on("n1", State.PENDING_UNPUBLISH), on("n2", State.PENDING_PUBLISH))).settle();
     assertThat(stored("data").getPublishStatus(0).getMessage())
-        .isEqualTo("error unpublishing volume: storage driver d: busy");
+        .isEqualTo("error unpublishing volume: CSI plugin d: busy");
     assertThat(stateOn("n2", "data")).isEqualTo(State.PENDING_PUBLISH);
     cluster.pass(Duration.ofMillis(100)).settle();
     assertThat(drivers.takeCalls()).containsExactly("capabilities", "detach storage-of-data from csi-n1",
@@ -281,7 +281,7 @@ class VolumeLoopTest {
   void aVolumeThatCannotBeDeletedStaysWithTheReason() {
     drivers.fail("DeleteVolume", Status.FAILED_PRECONDITION.withDescription("it has snapshots"));
     cluster.put(Table.VOLUME, made("data").toBuilder().setPendingDelete(true).build()).settle();
-    assertThat(stored("data").getMessage()).isEqualTo("storage driver d: it has snapshots");
+    assertThat(stored("data").getMessage()).isEqualTo("CSI plugin d: it has snapshots");
     cluster.pass(Duration.ofMillis(100)).settle();
     assertThat(isGone("data")).isTrue();
     assertThat(drivers.takeCalls()).containsExactly("capabilities", "delete storage-of-data", "delete storage-of-data");
@@ -376,7 +376,7 @@ class VolumeLoopTest {
     cluster.put(Table.VOLUME, volume("data")).settle();
     assertThat(VolumeStates.isCreated(stored("data"))).isTrue();
     cluster.pass(Duration.ofMinutes(3)).settle();
-    assertThat(stored("slow-0").getMessage()).isEqualTo("storage driver slow: no answer within 3 minutes");
+    assertThat(stored("slow-0").getMessage()).isEqualTo("CSI plugin slow: no answer within 3 minutes");
     drivers.hang("");
     while (!drivers.held.isEmpty()) {
       drivers.answerNext();

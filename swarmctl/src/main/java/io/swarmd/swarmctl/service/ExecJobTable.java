@@ -3,10 +3,10 @@ package io.swarmd.swarmctl.service;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.ScheduledCommand;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.ExecRuns;
 import io.swarmd.model.schedule.PlannedTimes;
-import io.swarmd.model.schedule.PresentService;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.text.Columns;
@@ -58,7 +58,8 @@ final class ExecJobTable {
     if (last.getTimes().getLeftToHelper()) {
       return "left to ofelia";
     }
-    return PresentService.isStopped(service.getSpec()) ? "stopped" : PlannedTimes.of(last.getTimes(), job.schedule(), now).next()
+    return EffectiveService.isStopped(service.getSpec()) ? "stopped"
+        : PlannedTimes.of(last.getTimes(), job.schedule(), now).next()
         .map(time -> time.atOffset(ZoneOffset.UTC).toString()).orElse("never");
   }
 

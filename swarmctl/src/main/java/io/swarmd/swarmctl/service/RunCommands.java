@@ -4,7 +4,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.model.rollout.RolloutPolicy;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.ServiceOption;
@@ -96,11 +96,11 @@ final class RunCommands {
 
   /** Whether the service runs to an end, and then again. */
   private static boolean runs(Service service) {
-    return ServiceMode.of(service).job() || PresentService.isScheduled(service);
+    return ServiceMode.of(service).job() || EffectiveService.isScheduled(service);
   }
 
   private static void refuseStopped(Service service) {
-    if (PresentService.isStopped(service.getSpec())) {
+    if (EffectiveService.isStopped(service.getSpec())) {
       throw new CommandException("service " + name(service) + " is stopped: 'service start' starts it");
     }
   }

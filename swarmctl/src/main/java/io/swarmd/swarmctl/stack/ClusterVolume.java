@@ -36,7 +36,7 @@ record ClusterVolume(Project project, String key, Volume volume, List<Problem> p
     VolumeSpec.Builder spec = VolumeSpec.newBuilder();
     spec.getAnnotationsBuilder().setName(volume.name()).putAllLabels(volume.labels()).putLabels(Stack.LABEL, project.name());
     volume.driver().ifPresentOrElse(driver -> spec.getDriverBuilder().setName(driver).putAllOptions(volume.driverOpts()),
-        () -> refuse(List.of(), "needs a storage driver: add driver: NAME below " + key));
+        () -> refuse(List.of(), "needs a CSI plugin: add driver: NAME below " + key));
     Part whole = new Part(List.of(), volume.extensions().get(ATTRIBUTE));
     whole.knows("group", "access_mode", "accessibility_requirements", "capacity_range", "secrets", "availability");
     spec.setGroup(whole.text("group").orElse("")).setAccessMode(access(whole.part("access_mode")));

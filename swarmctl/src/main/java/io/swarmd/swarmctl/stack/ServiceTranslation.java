@@ -71,8 +71,8 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     spec.getAnnotationsBuilder().setName(project.name() + "_" + service.name()).putAllLabels(service.deploy().labels())
         .putLabels(IMAGE_LABEL, service.image().orElse("")).putLabels(Stack.LABEL, project.name());
     ownLabels(spec);
-    HostAddresses.fault(spec.build()).or(() -> StartOrder.fault(spec.getAnnotations()))
-        .or(() -> ContainerSetting.fault(spec.getAnnotations()))
+    HostAddresses.validate(spec.build()).or(() -> StartOrder.validate(spec.getAnnotations()))
+        .or(() -> ContainerSetting.validate(spec.getAnnotations()))
         .ifPresent(fault -> refuse("has a wrong " + fault, "deploy", "labels"));
     return spec.build();
   }

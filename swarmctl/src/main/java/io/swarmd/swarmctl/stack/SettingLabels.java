@@ -95,7 +95,7 @@ final class SettingLabels {
     Map<String, String> labels = new LinkedHashMap<>();
     for (Row row : ROWS) {
       String value = row.value().apply(service);
-      row.setting().fault(value).ifPresentOrElse(
+      row.setting().validate(value).ifPresentOrElse(
           fault -> problems.add(
               project.problem("has a wrong value: " + fault, "services", service.name(), row.attribute())),
           () -> labels.put(row.setting().label(), value));

@@ -18,8 +18,8 @@ import io.swarmd.api.v1.NodeCapacity;
 import io.swarmd.api.v1.UsageOf;
 import io.swarmd.api.v1.UsageRates;
 import io.swarmd.model.node.DiskLabels;
-import io.swarmd.model.scaling.Aim;
 import io.swarmd.model.scaling.Scaling;
+import io.swarmd.model.scaling.ScalingTarget;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.swarmctl.command.ArgumentRule;
@@ -126,7 +126,7 @@ public final class TopCommands {
   private static String aims(Row<Service> row) {
     ServiceSpec spec = row.object.getSpec();
     return Scaling.of(spec).map(scaling -> scaling.aims().stream().map(aim -> {
-      boolean cpu = aim.kind() == Aim.Kind.CPU;
+      boolean cpu = aim.kind() == ScalingTarget.Kind.CPU;
       double used = cpu ? row.use().getCpus() : (double) row.use().getMemoryBytes();
       double whole = aim.kind().whole(spec.getTask().getResources()) * row.usage.getTasks();
       boolean known = cpu ? row.use().hasCpus() : row.use().hasMemoryBytes();

@@ -21,7 +21,7 @@ import java.util.Map;
 /** Creates a cluster volume, with the flags of docker. */
 final class VolumeCreation {
 
-  private static final Flag DRIVER = Flag.text("--driver", "the storage driver that makes it").shorthand("-d");
+  private static final Flag DRIVER = Flag.text("--driver", "the CSI plugin that makes it").shorthand("-d");
   private static final Flag OPTIONS = Flag.list("--opt", "options for the driver (key=value)").shorthand("-o");
   private static final Flag TYPE =
       Flag.text("--type", "mount", "what tasks get: mount (a folder) or block (a device)").oneOf("mount", "block");
@@ -50,7 +50,7 @@ final class VolumeCreation {
 
   private static void create(Invocation in) {
     if (in.text(DRIVER.name()).isEmpty()) {
-      throw new UsageException("--driver is required: the storage driver that makes the volume");
+      throw new UsageException("--driver is required: the CSI plugin that makes the volume");
     }
     VolumeSpec.Builder spec = VolumeSpec.newBuilder().setGroup(in.text(GROUP.name())).setAccessMode(access(in))
         .setAvailability(VolumeCommands.availability(in));

@@ -12,7 +12,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceRequest.Rollback;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Table;
@@ -96,7 +96,7 @@ class JobCallsTest {
     spec.getAnnotationsBuilder().putLabels("swarmd.schedule", "@daily");
     Service before = control.create(spec);
     Service begun = control.store.update(tx -> tx.update(Table.SERVICE,
-        PresentService.begin(before, Schedule.of(spec.getAnnotations()).orElseThrow()).build()));
+        EffectiveService.begin(before, Schedule.of(spec.getAnnotations()).orElseThrow()).build()));
     control.store.commit(task("old", before, TaskState.SHUTDOWN, TaskState.COMPLETE),
         task("a", begun, TaskState.COMPLETE, TaskState.COMPLETE), task("b", begun, TaskState.COMPLETE, TaskState.RUNNING));
     assertThat(status(begun)).isEqualTo(ServiceStatus.newBuilder().setServiceId(begun.getId())

@@ -16,7 +16,7 @@ import io.swarmd.api.UpdateConfigRequest;
 import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.model.node.NetworkCarrier;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.store.Table;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -76,14 +76,14 @@ class OlderManagersCallsTest {
     node("m2", NodeRole.MANAGER, false);
     Map<String, String> cronjob = Map.of("swarm.cronjob.enable", "true", "swarm.cronjob.schedule", "0 3 * * *");
     Service job = update(control.create(spec("job", 0, cronjob)), spec("job", 1, cronjob));
-    assertThat(PresentService.of(job).getSpec().getReplicated().getReplicas()).isOne();
+    assertThat(EffectiveService.of(job).getSpec().getReplicated().getReplicas()).isOne();
 
     Map<String, String> autoscaler = Map.of("swarm.autoscaler", "true", "swarm.autoscaler.maximum", "3");
     Service web = update(control.create(spec("web", 9, autoscaler)), spec("web", 7, autoscaler));
     assertThat(web.getSpec().getReplicated().getReplicas()).isEqualTo(7);
 
     node("m2", NodeRole.MANAGER, true);
-    assertThat(PresentService.isScheduled(control.create(spec("later", 1, cronjob)))).as("no task starts early").isTrue();
+    assertThat(EffectiveService.isScheduled(control.create(spec("later", 1, cronjob)))).as("no task starts early").isTrue();
   }
 
   @Test

@@ -18,7 +18,7 @@ import io.swarmd.model.release.Release;
 import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.scaling.TaskUse;
 import io.swarmd.orchestrator.TaskOrchestrator;
-import io.swarmd.orchestrator.dependency.ChangedData;
+import io.swarmd.orchestrator.dependency.SecretAndConfigRotation;
 import io.swarmd.orchestrator.enforcer.ConstraintEnforcer;
 import io.swarmd.orchestrator.enforcer.VolumeEnforcer;
 import io.swarmd.orchestrator.reaper.TaskReaper;
@@ -106,7 +106,7 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
         new LeaderLoop("exec-jobs", shared, () -> new ExecJobs(settings.commands()), Release.THIRD),
         new LeaderLoop("scaling", shared, () -> new Scaler(settings.use()), Release.THIRD),
         new LeaderLoop("start-gate", shared, StartGate::new),
-        new LeaderLoop("changed-data", shared, ChangedData::new),
+        new LeaderLoop("changed-data", shared, SecretAndConfigRotation::new),
         new LeaderLoop("slot-homes", shared, SlotHomes::new),
         new LeaderLoop("enforcer", shared, ConstraintEnforcer::new),
         new LeaderLoop("volumes", shared, () -> new VolumeLoop(settings.drivers())),

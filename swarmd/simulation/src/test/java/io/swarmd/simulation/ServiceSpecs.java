@@ -145,7 +145,7 @@ final class ServiceSpecs {
     }
     labels.putLabels(RolloutPolicy.UPDATE, RolloutPolicy.BLUE_GREEN)
         .putLabels(RolloutPolicy.KEEP_OLD, 20 * random.nextInt(4) + "s");
-    if (random.nextBoolean() || RolloutPolicy.fault(spec.build()).isPresent() || Sticky.of(labels.build()) != Sticky.OFF) {
+    if (random.nextBoolean() || RolloutPolicy.validate(spec.build()).isPresent() || Sticky.of(labels.build()) != Sticky.OFF) {
       labels.removeLabels(RolloutPolicy.UPDATE).removeLabels(RolloutPolicy.KEEP_OLD)
           .putLabels(RolloutPolicy.CANARY, List.of("1", "2", "30%", "50%").get(random.nextInt(4)));
     }

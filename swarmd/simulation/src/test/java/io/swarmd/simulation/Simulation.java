@@ -57,7 +57,7 @@ public final class Simulation {
   private final CheckedCluster cluster;
   private final Workload workload;
   private final Chaos chaos;
-  /** Whether users only change services with careful updates. Trials seldom get far among all other requests. */
+  /** Whether users only change services with rollouts. Trials seldom get far among all other requests. */
   private final boolean careful;
 
   private Simulation(long seed) {

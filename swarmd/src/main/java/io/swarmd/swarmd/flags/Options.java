@@ -85,13 +85,13 @@ public final class Options {
 
   @Option(names = "--engine-addr", paramLabel = "ADDRESS",
       description = "Address of the Docker Engine or Podman that runs containers; one that is named is waited for (default "
-          + UsualEngine.DOCKER + ", or " + UsualEngine.PODMAN + " where only that exists)")
+          + DefaultEngineAddress.DOCKER + ", or " + DefaultEngineAddress.PODMAN + " where only that exists)")
   public String namedEngine = "";
 
   private volatile Optional<String> foundEngine = Optional.empty();
 
   @Option(names = "--csi-dir", paramLabel = "DIR",
-      description = "Where storage drivers listen that are no plug-ins of the Engine, each at NAME/csi.sock (default "
+      description = "Where CSI plugins listen that are no plug-ins of the Engine, each at NAME/csi.sock (default "
           + "/run/swarmd-csi)")
   public Path csiDirectory;
 
@@ -282,9 +282,9 @@ public final class Options {
       return namedEngine;
     }
     if (foundEngine.isEmpty()) {
-      foundEngine = UsualEngine.find(Path.of("/"), engineApi.isAt(UsualEngine.DOCKER));
+      foundEngine = DefaultEngineAddress.find(Path.of("/"), engineApi.isAt(DefaultEngineAddress.DOCKER));
     }
-    return foundEngine.orElse(UsualEngine.DOCKER);
+    return foundEngine.orElse(DefaultEngineAddress.DOCKER);
   }
 
   /** Whether the flags make the node join a swarm or start from other data than its own. */

@@ -26,7 +26,7 @@ public final class WebOptions {
   private static final int SHORTEST_PASSWORD = 8;
 
   @Option(names = "--listen-web", paramLabel = "ADDRESS",
-      description = "Where a manager serves a live page of the swarm: HOST:PORT, or a PORT of this machine only. Where others "
+      description = "Where a manager serves a web UI of the swarm: HOST:PORT, or a PORT of this machine only. Where others "
           + "reach it, it needs --tlscert, --tlskey and --web-password-file or --web-login, or --tlsverify with --tlscacert")
   String listen = "";
 

@@ -54,7 +54,7 @@ import io.swarmd.swarmd.flags.ListenAddress;
 import io.swarmd.swarmd.gossip.EngineGossip;
 import io.swarmd.swarmd.gossip.GossipMembers;
 import io.swarmd.swarmd.keys.LockWatch;
-import io.swarmd.swarmd.metrics.SwarmFigures.ManagerState;
+import io.swarmd.swarmd.metrics.SwarmCollector.ManagerState;
 import io.swarmd.swarmd.metrics.SwarmTally;
 import io.swarmd.swarmd.replica.ReplicaService;
 import io.swarmd.swarmd.stuck.ProgressWatch;
@@ -345,7 +345,7 @@ public final class Manager implements AutoCloseable {
       return new CommandConnections(leader);
     }
 
-    /** The storage drivers of all nodes. */
+    /** The CSI plugins of all nodes. */
     DriverConnections drivers() {
       return new DriverConnections(leader);
     }

@@ -24,7 +24,7 @@ import io.swarmd.swarmd.failure.FailureMessage;
 import io.swarmd.swarmd.flags.KnownAddress;
 import io.swarmd.swarmd.flags.ListenAddress;
 import io.swarmd.swarmd.flags.Options;
-import io.swarmd.swarmd.metrics.SwarmFigures.ManagerState;
+import io.swarmd.swarmd.metrics.SwarmCollector.ManagerState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

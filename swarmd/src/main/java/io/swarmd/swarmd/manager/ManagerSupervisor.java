@@ -10,7 +10,7 @@ import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Timer;
 import io.swarmd.store.group.MemberRemovedException;
 import io.swarmd.swarmd.failure.FailureMessage;
-import io.swarmd.swarmd.metrics.SwarmFigures.ManagerState;
+import io.swarmd.swarmd.metrics.SwarmCollector.ManagerState;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.swarmd.swarmd.manager;
 
-import io.swarmd.swarmd.metrics.SwarmFigures.ManagerState;
+import io.swarmd.swarmd.metrics.SwarmCollector.ManagerState;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

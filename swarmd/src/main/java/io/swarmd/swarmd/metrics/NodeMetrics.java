@@ -13,7 +13,7 @@ import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.loop.Metrics;
 import io.swarmd.swarmd.failure.CleanupStack;
 import io.swarmd.swarmd.flags.InvalidOption;
-import io.swarmd.swarmd.metrics.SwarmFigures.ManagerState;
+import io.swarmd.swarmd.metrics.SwarmCollector.ManagerState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -53,12 +53,12 @@ public final class NodeMetrics {
 
   /** Also serves what the node knows about its swarm. */
   public void show(Supplier<NodeCredentials> self, Supplier<Optional<ManagerState>> manager) {
-    served.ifPresent(metrics -> metrics.add(new SwarmFigures(self, manager)));
+    served.ifPresent(metrics -> metrics.add(new SwarmCollector(self, manager)));
   }
 
   /** Also serves what the node's tasks use, and the free space of the disk that has the state directory. */
   public void showUsage(Supplier<CompletableFuture<List<MeasuredTask>>> agent, Supplier<Instant> clock, Path directory) {
-    served.ifPresent(metrics -> metrics.add(new UsageFigures(agent, UsageFigures.LIMIT, clock, directory)));
+    served.ifPresent(metrics -> metrics.add(new UsageCollector(agent, UsageCollector.LIMIT, clock, directory)));
   }
 
   /** Stores the recorded values and serves them at {@code /metrics} in Prometheus' text format. */

@@ -5,7 +5,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.model.scaling.Scaling;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.service.ServiceMode;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -35,7 +35,7 @@ final class ServiceTally {
 
   void is(Service now) {
     // One that is stopped lacks no task.
-    service = PresentService.of(now);
+    service = EffectiveService.of(now);
   }
 
   boolean exists() {

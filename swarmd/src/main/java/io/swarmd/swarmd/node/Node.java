@@ -30,11 +30,11 @@ import io.swarmd.identity.transport.NodeChannels;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.RealEnvironment;
+import io.swarmd.swarmd.executor.CsiPlugins;
 import io.swarmd.swarmd.executor.ExecutorChoice;
 import io.swarmd.swarmd.executor.LocalEngine;
 import io.swarmd.swarmd.executor.NetworkAdmission;
 import io.swarmd.swarmd.executor.Networks;
-import io.swarmd.swarmd.executor.StorageDrivers;
 import io.swarmd.swarmd.failure.CleanupStack;
 import io.swarmd.swarmd.failure.FailureMessage;
 import io.swarmd.swarmd.flags.InvalidOption;
@@ -136,7 +136,7 @@ public final class Node implements AutoCloseable {
     networks = new Networks(environment, options.dataPath(), options.tunnel, managers, Optional.of(identity));
     executor = made.keep(options.ownExecutor.isPresent() ? options.ownExecutor.get()
         : choice.open(directory.path(), engine, identity.current().nodeId(), networks));
-    storage = made.keep(StorageDrivers.find(environment, options, choice));
+    storage = made.keep(CsiPlugins.find(environment, options, choice));
     news = new AgentEventHandler(environment, identity, new TrustedRoots(identity, directory.certificates()), managers,
         renewer::renewNow, this::failed, new PolicyMarker(directory.path()));
     agent = newAgent(options);

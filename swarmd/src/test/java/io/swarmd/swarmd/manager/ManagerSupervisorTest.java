@@ -16,7 +16,7 @@ import io.swarmd.raftstore.sealing.KeyRing;
 import io.swarmd.raftstore.sealing.StoredKeyRing;
 import io.swarmd.store.group.MemberRemovedException;
 import io.swarmd.store.state.StoreState;
-import io.swarmd.swarmd.metrics.SwarmFigures.ManagerState;
+import io.swarmd.swarmd.metrics.SwarmCollector.ManagerState;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;

@@ -12,7 +12,7 @@ import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.web.access.Access;
 import io.swarmd.web.access.AccessControl;
-import io.swarmd.web.access.Visits;
+import io.swarmd.web.access.WebStreams;
 import io.swarmd.web.change.ChangeRoutes;
 import io.swarmd.web.detail.HistoryRoutes;
 import io.swarmd.web.detail.LogRoute;
@@ -45,9 +45,9 @@ public final class WebPage implements AutoCloseable {
 
   private final HttpEndpoint endpoint;
   private final LiveSwarm swarm;
-  private final Visits visits;
+  private final WebStreams visits;
 
-  private WebPage(HttpEndpoint endpoint, LiveSwarm swarm, Visits visits) {
+  private WebPage(HttpEndpoint endpoint, LiveSwarm swarm, WebStreams visits) {
     this.endpoint = endpoint;
     this.swarm = swarm;
     this.visits = visits;
@@ -80,7 +80,7 @@ public final class WebPage implements AutoCloseable {
     Managers own = new Managers(() -> manager.get().orElseThrow(
         () -> new Failure(503, "this machine is no manager now: open the page of one")));
     Managers managers = own.forUsers();
-    Visits visits = new Visits(own);
+    WebStreams visits = new WebStreams(own);
     LiveSwarm swarm = new LiveSwarm(own, JsonNodeFactory.instance.objectNode().put("host", settings.host)
         .put("changes", settings.changes).put("login", settings.access instanceof Access.Login).toString(), linger);
     Routes routes = new Routes();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tasks write to cluster volumes while managers, nodes and storage drivers fail at random. No acknowledged line may be lost, and
+ * Tasks write to cluster volumes while managers, nodes and CSI plugins fail at random. No acknowledged line may be lost, and
  * no volume may have two writers. Run with {@code -Dgroups=soak -DexcludedGroups=}; the properties
  * {@code faults.minutes} and {@code faults.seed} override those of the pom.
  */

@@ -37,7 +37,7 @@ final class GuideMachines implements AutoCloseable {
   /** Scripts that replace programs of real machines, or that some pages need. Each explains its purpose. */
   private static final Path PROGRAMS = Path.of("src", "test", "machine").toAbsolutePath();
   private static final String RUNTIME = "privileged-runtime";
-  /** Where the storage driver {@code folders-driver} listens, on the machine that starts it. */
+  /** Where the CSI plugin {@code folders-driver} listens, on the machine that starts it. */
   private static final Path DRIVER = Path.of("/run/swarmd-csi/folders/csi.sock");
 
   private final Folder folder;

@@ -123,7 +123,7 @@ class ClusterVolumesTest {
     node.swarm().awaitRunning("writer", 1);
     await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(node.swarm().tasks("waiting")).singleElement().satisfies(
         task -> assertThat(task.getStatus().getErr()).isEqualTo(
-            "waiting for volume slow: storage driver stuck is mounting it")));
+            "waiting for volume slow: CSI plugin stuck is mounting it")));
   }
 
   @Test
@@ -134,6 +134,6 @@ class ClusterVolumesTest {
 
     await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(
         node.swarm().swarmctl().shows("service", "ps", "writer", "--no-trunc")).contains("volume data cannot be mounted: "
-        + "storage driver folders: the test wants NodePublishVolume to fail"));
+        + "CSI plugin folders: the test wants NodePublishVolume to fail"));
   }
 }

@@ -8,7 +8,7 @@ import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.agent.image.ClusterImages;
 import io.swarmd.agent.image.OfferedImages;
 import io.swarmd.agent.move.OfferedVolumes;
-import io.swarmd.agent.move.OtherNodesVolumes;
+import io.swarmd.agent.move.RemoteVolumes;
 import io.swarmd.agent.network.Attachments;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
@@ -152,7 +152,7 @@ public final class DeferredExecutor implements TaskExecutor {
   }
 
   @Override
-  public synchronized void setVolumes(OtherNodesVolumes given) {
+  public synchronized void setVolumes(RemoteVolumes given) {
     volumes = executor -> executor.setVolumes(given);
     all().forEach(volumes);
   }

@@ -6,8 +6,8 @@ import com.github.dockerjava.api.model.EventType;
 import io.swarmd.agent.docker.engine.AnswerStream;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineRefusal;
-import io.swarmd.csi.DriverPlace;
-import io.swarmd.csi.DriverPlace.SharedFolder;
+import io.swarmd.csi.DriverEndpoint;
+import io.swarmd.csi.DriverEndpoint.SharedFolder;
 import io.swarmd.csi.DriverSource;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +21,7 @@ import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the storage drivers among the plug-ins of this machine's Docker Engine. They are known also while the Engine is away. */
+/** Finds the CSI plugins among the plug-ins of this machine's Docker Engine. They are known also while the Engine is away. */
 public final class EnginePlugins implements DriverSource {
 
   private static final Logger log = LoggerFactory.getLogger(EnginePlugins.class);
@@ -29,7 +29,7 @@ public final class EnginePlugins implements DriverSource {
 
   private final Engine engine;
   private final Thread search;
-  private volatile Consumer<List<DriverPlace>> found = places -> { };
+  private volatile Consumer<List<DriverEndpoint>> found = places -> { };
   private volatile Events current = new Events();
   private volatile boolean closed;
 
@@ -40,7 +40,7 @@ public final class EnginePlugins implements DriverSource {
   }
 
   @Override
-  public void watch(Consumer<List<DriverPlace>> consumer) {
+  public void watch(Consumer<List<DriverEndpoint>> consumer) {
     found = consumer;
     search.start();
   }
@@ -119,8 +119,8 @@ public final class EnginePlugins implements DriverSource {
     private Plugins() {}
 
     /** @param root the Engine's directory for its data */
-    static List<DriverPlace> drivers(JsonNode plugins, Path root) {
-      List<DriverPlace> drivers = new ArrayList<>();
+    static List<DriverEndpoint> drivers(JsonNode plugins, Path root) {
+      List<DriverEndpoint> drivers = new ArrayList<>();
       for (JsonNode plugin : plugins) {
         if (plugin.path("Enabled").asBoolean() && isDriver(plugin)) {
           drivers.add(place(plugin, root.resolve("plugins").resolve(plugin.path("Id").asText())));
@@ -135,13 +135,13 @@ public final class EnginePlugins implements DriverSource {
     }
 
     /** @param files the plug-in's, on this machine */
-    private static DriverPlace place(JsonNode plugin, Path files) {
+    private static DriverEndpoint place(JsonNode plugin, Path files) {
       String name = plugin.path("Name").asText();
       String shared = plugin.path("Config").path("PropagatedMount").asText();
       if (shared.isEmpty()) {
         log.info("the plug-in {} has no propagatedMount: volumes it mounts cannot be used by tasks", name);
       }
-      return new DriverPlace(name,
+      return new DriverEndpoint(name,
           SOCKETS.resolve(plugin.path("Id").asText()).resolve(plugin.path("Config").path("Interface").path("Socket").asText()),
           new SharedFolder(STAGING, files.resolve("rootfs").resolve(STAGING.toString().substring(1))),
           new SharedFolder(Path.of(shared.isEmpty() ? "/data/published" : shared), files.resolve("propagated-mount")));

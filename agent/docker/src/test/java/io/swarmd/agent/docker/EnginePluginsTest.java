@@ -3,8 +3,8 @@ package io.swarmd.agent.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.swarmd.csi.DriverPlace;
-import io.swarmd.csi.DriverPlace.SharedFolder;
+import io.swarmd.csi.DriverEndpoint;
+import io.swarmd.csi.DriverEndpoint.SharedFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,7 @@ class EnginePluginsTest {
   @Test
   void enabledPluginsOfTheRightTypeAreDrivers() throws IOException {
     assertThat(EnginePlugins.Plugins.drivers(new ObjectMapper().readTree(PLUGINS), Path.of("/var/lib/docker")))
-        .containsExactly(new DriverPlace("folders:latest", Path.of("/run/docker/plugins/1a/csi.sock"),
+        .containsExactly(new DriverEndpoint("folders:latest", Path.of("/run/docker/plugins/1a/csi.sock"),
             new SharedFolder(Path.of("/data/staged"), Path.of("/var/lib/docker/plugins/1a/rootfs/data/staged")),
             new SharedFolder(Path.of("/data/published"), Path.of("/var/lib/docker/plugins/1a/propagated-mount"))));
   }

@@ -15,8 +15,8 @@ import io.swarmd.api.v1.ImagePermit;
 import io.swarmd.api.v1.ImageSource;
 import io.swarmd.api.v1.ReadImageRequest;
 import io.swarmd.api.v1.StoredImage;
+import io.swarmd.images.Blob;
 import io.swarmd.images.Manifest;
-import io.swarmd.images.Part;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.EngineImage;
 import io.swarmd.testtools.engine.Folder;
@@ -210,7 +210,7 @@ class ImagesBetweenEnginesTest {
     EngineImage.importInto(ENGINES.get("a"));
     build("a", EngineImage.NAME, "chained:1", BIG);
     ImageDescription image = nodes.describe("a", "chained:1", false);
-    Part layer = new Manifest(image.getMediaType(), image.getManifest().toStringUtf8()).parts().getLast();
+    Blob layer = new Manifest(image.getMediaType(), image.getManifest().toStringUtf8()).parts().getLast();
     ImagePermit.Builder permit =
         ImagePermit.newBuilder().setImageDigest(image.getDigest()).setPermit(ByteString.copyFromUtf8("c"));
     assertThatThrownBy(() -> nodes.ask("b", ImageCall.newBuilder().setPermit(permit).build()))

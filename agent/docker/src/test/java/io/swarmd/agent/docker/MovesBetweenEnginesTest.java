@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.Duration;
 import io.swarmd.agent.database.MemoryTaskDatabase;
 import io.swarmd.agent.docker.move.VolumeMoves;
-import io.swarmd.agent.move.OtherNodesVolumes;
+import io.swarmd.agent.move.RemoteVolumes;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.Task;
@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(300)
 @Tag("longer")
-class MovesBetweenEnginesTest implements OtherNodesVolumes {
+class MovesBetweenEnginesTest implements RemoteVolumes {
 
   private static final String FILL = """
       mkdir -p deep/er empty; head -c 3000000 /dev/urandom > deep/er/big; echo hidden > .dot

@@ -80,7 +80,7 @@ final class ProbeRun implements AutoCloseable {
 
   /** Uses a random order, so that nodes which run a test at the same time do not all send to the same target. */
   List<ProbeAnswer> test(Map<ProbeTarget, IpAddress> targets) throws IOException {
-    targets.forEach((target, address) -> ways.add(new Way(address, WayTest.of(target.getTaskId()))));
+    targets.forEach((target, address) -> ways.add(new Way(address, PathProbe.of(target.getTaskId()))));
     Collections.shuffle(ways, Random.from(environment.random()));
     Iterator<Way> waiting = ways.iterator();
     Duration pausedUntil = Duration.ZERO;
@@ -108,14 +108,14 @@ final class ProbeRun implements AutoCloseable {
   private final class Way {
 
     private final IpAddress address;
-    private WayTest test;
+    private PathProbe test;
     private Duration due = Duration.ZERO;
     private Duration sentAt = Duration.ZERO;
     private Duration connectedAt = Duration.ZERO;
     private Optional<DatagramChannel> datagrams = Optional.empty();
     private Optional<SocketChannel> connection = Optional.empty();
 
-    Way(IpAddress address, WayTest test) {
+    Way(IpAddress address, PathProbe test) {
       this.address = address;
       this.test = test;
     }

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A storage driver for tests. A volume is a folder, which it mounts by {@code mount --bind}, or a disk image for volumes that are
+ * A CSI plugin for tests. A volume is a folder, which it mounts by {@code mount --bind}, or a disk image for volumes that are
  * devices. All state is in files of a {@link FolderStore}, so that the drivers of several nodes share it, and a driver that is
  * started again goes on.
  *

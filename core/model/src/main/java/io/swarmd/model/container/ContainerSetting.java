@@ -109,8 +109,8 @@ public final class ContainerSetting<T> {
   }
 
   /** What is wrong with the labels of a service, in words for its user. */
-  public static Optional<String> fault(Annotations service) {
-    return ALL.stream().flatMap(setting -> setting.fault(service.getLabelsOrDefault(setting.label, "")).stream()
+  public static Optional<String> validate(Annotations service) {
+    return ALL.stream().flatMap(setting -> setting.validate(service.getLabelsOrDefault(setting.label, "")).stream()
         .map(fault -> "label " + setting.label + ": " + fault)).findFirst();
   }
 
@@ -140,7 +140,7 @@ public final class ContainerSetting<T> {
   }
 
   /** What is wrong with a value, which the text begins with. */
-  public Optional<String> fault(String value) {
+  public Optional<String> validate(String value) {
     try {
       read(value);
       return Optional.empty();

@@ -95,7 +95,7 @@ public record NodeDevices(Optional<List<String>> files, Optional<List<String>> c
     files.ifPresent(names -> node.getEngineBuilder().putLabels(FILES, bounded(names)));
     cdi.ifPresent(names -> node.getEngineBuilder().putLabels(CDI, cdiIsOff ? OFF : bounded(names)));
     if (!gpus.isEmpty()) {
-      node.getEngineBuilder().putLabels(SettingNeed.GPUS, Integer.toString(gpus.size()))
+      node.getEngineBuilder().putLabels(NodeRequirement.GPUS, Integer.toString(gpus.size()))
           .putLabels(GPUS, CommaSeparated.text(gpus.stream().map(gpu -> gpu.id() + " " + gpu.source()).toList()));
       gpus.forEach(gpu -> node.getResourcesBuilder().addGeneric(GenericResources.named(TaskGpus.KIND, gpu.id())));
     }

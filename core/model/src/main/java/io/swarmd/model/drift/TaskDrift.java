@@ -22,7 +22,7 @@ public final class TaskDrift {
   private final Service service;
   private final ServiceConstraints constraints;
   private final Function<String, Optional<Node>> nodes;
-  /** For the slots that keep the previous spec during a careful update. */
+  /** For the slots that keep the previous spec during a rollout. */
   private final Optional<TaskDrift> previous;
   /** The service's normalized spec; computed when a task with another version is found. */
   private volatile TaskSpec asked;

@@ -11,7 +11,7 @@ import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.api.v1.ServiceVersions;
-import io.swarmd.model.service.SteeringLabels;
+import io.swarmd.model.service.UnversionedLabels;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.visibility.VisibleFields;
 import java.time.Instant;
@@ -83,7 +83,7 @@ public final class ServiceHistory {
     if (present.getTask().getContainer().hasPullOptions()) {
       back.getTaskBuilder().getContainerBuilder().setPullOptions(present.getTask().getContainer().getPullOptions());
     }
-    return SteeringLabels.as(present, back.build());
+    return UnversionedLabels.as(present, back.build());
   }
 
   /** The part of a spec that makes a version. */
@@ -95,7 +95,7 @@ public final class ServiceHistory {
     if (kept.hasTask()) {
       kept.getTaskBuilder().clearForceUpdate();
     }
-    return SteeringLabels.without(kept.build());
+    return UnversionedLabels.without(kept.build());
   }
 
   private static ServiceVersions next(ServiceVersions known, Service before, Service after, Instant now) {

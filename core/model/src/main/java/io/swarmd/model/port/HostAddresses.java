@@ -72,13 +72,13 @@ public final class HostAddresses {
   }
 
   /** What is wrong with the label of a service, in words for its user. */
-  public static Optional<String> fault(ServiceSpec spec) {
+  public static Optional<String> validate(ServiceSpec spec) {
     return !spec.getAnnotations().containsLabels(LABEL) ? Optional.empty()
-        : texts(spec.getAnnotations()).flatMap(text -> fault(text, spec.getEndpoint().getPortsList()).stream()).findFirst()
+        : texts(spec.getAnnotations()).flatMap(text -> validate(text, spec.getEndpoint().getPortsList()).stream()).findFirst()
             .map(fault -> "label " + LABEL + ": " + fault);
   }
 
-  private static Optional<String> fault(String text, List<PortConfig> published) {
+  private static Optional<String> validate(String text, List<PortConfig> published) {
     Optional<Part> part = part(text);
     if (part.isEmpty()) {
       return Optional.of("\"" + text + "\" is no IP address: write 127.0.0.1 for all ports of the service,"

@@ -6,8 +6,8 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.schedule.Cron;
 import io.swarmd.model.schedule.InvalidScheduleException;
 import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.service.InvalidLabelException;
 import io.swarmd.model.service.ServiceMode;
-import io.swarmd.model.service.UnusableLabel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -55,7 +55,7 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
   public static Optional<RolloutPolicy> of(ServiceSpec spec) {
     try {
       return isAsked(spec.getAnnotations()) && !runsToItsEnd(spec) ? Optional.of(parse(spec.getAnnotations())) : Optional.empty();
-    } catch (UnusableLabel unreadable) {
+    } catch (InvalidLabelException unreadable) {
       // It was stored by managers that did not know these labels.
       return Optional.empty();
     }
@@ -72,7 +72,7 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
   }
 
   /** What is wrong with the labels of a service, in words for its user. */
-  public static Optional<String> fault(ServiceSpec spec) {
+  public static Optional<String> validate(ServiceSpec spec) {
     try {
       checkNames(spec.getAnnotations());
       oneOf(spec.getAnnotations(), PROMOTE, "true", "false");
@@ -80,7 +80,7 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
         checkFits(parse(spec.getAnnotations()), spec);
       }
       return Optional.empty();
-    } catch (UnusableLabel fault) {
+    } catch (InvalidLabelException fault) {
       return Optional.of(fault.getMessage());
     }
   }
@@ -92,25 +92,25 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
   private static void checkNames(Annotations service) {
     service.getLabelsMap().keySet().stream().filter(label -> label.startsWith(CANARY + ".")).sorted().forEach(label -> {
       if (!OF_TRIALS.contains(label)) {
-        throw new UnusableLabel(label, "there is no such label, only " + String.join(", ", OF_TRIALS));
+        throw new InvalidLabelException(label, "there is no such label, only " + String.join(", ", OF_TRIALS));
       }
       if (!isAsked(service)) {
-        throw new UnusableLabel(label, "it needs the label " + CANARY + ", or " + UPDATE + "=" + BLUE_GREEN);
+        throw new InvalidLabelException(label, "it needs the label " + CANARY + ", or " + UPDATE + "=" + BLUE_GREEN);
       }
     });
     if (service.containsLabels(KEEP_OLD) && !service.containsLabels(UPDATE)) {
-      throw new UnusableLabel(KEEP_OLD, "it needs the label " + UPDATE + "=" + BLUE_GREEN);
+      throw new InvalidLabelException(KEEP_OLD, "it needs the label " + UPDATE + "=" + BLUE_GREEN);
     }
   }
 
   private static void checkFits(RolloutPolicy policy, ServiceSpec spec) {
     if (runsToItsEnd(spec)) {
-      throw new UnusableLabel(policy.blueGreen() ? UPDATE : CANARY,
+      throw new InvalidLabelException(policy.blueGreen() ? UPDATE : CANARY,
           "jobs and services with a schedule have no updates: their next run has the new version");
     }
     if (policy.blueGreen()) {
       againstSecondSet(spec).ifPresent(reason -> {
-        throw new UnusableLabel(UPDATE, BLUE_GREEN + " runs two sets of tasks, but " + reason + "; use " + CANARY);
+        throw new InvalidLabelException(UPDATE, BLUE_GREEN + " runs two sets of tasks, but " + reason + "; use " + CANARY);
       });
     }
   }
@@ -128,7 +128,7 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
       throw unreadable(service, UPDATE, "is not " + BLUE_GREEN);
     }
     if (service.containsLabels(UPDATE) && service.containsLabels(CANARY)) {
-      throw new UnusableLabel(CANARY, "a service has either canaries or " + UPDATE + "=" + BLUE_GREEN);
+      throw new InvalidLabelException(CANARY, "a service has either canaries or " + UPDATE + "=" + BLUE_GREEN);
     }
     Optional<ErrorCounters> errors = ErrorCounters.of(service);
     if (errors.isEmpty() && service.containsLabels(ERRORS)) {
@@ -151,7 +151,7 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
     try {
       return Optional.ofNullable(service.getLabelsMap().get(label)).map(Cron::span);
     } catch (InvalidScheduleException unreadable) {
-      throw new UnusableLabel(label, unreadable.getMessage());
+      throw new InvalidLabelException(label, unreadable.getMessage());
     }
   }
 
@@ -164,7 +164,7 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
     return service.getLabelsOrDefault(label, usual).strip().toLowerCase(Locale.ROOT);
   }
 
-  private static UnusableLabel unreadable(Annotations service, String label, String why) {
-    return new UnusableLabel(label, "'" + service.getLabelsOrThrow(label) + "' " + why);
+  private static InvalidLabelException unreadable(Annotations service, String label, String why) {
+    return new InvalidLabelException(label, "'" + service.getLabelsOrThrow(label) + "' " + why);
   }
 }

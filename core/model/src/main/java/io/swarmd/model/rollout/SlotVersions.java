@@ -4,8 +4,8 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.Rollout;
-import io.swarmd.model.schedule.PresentService;
-import io.swarmd.model.service.SteeringLabels;
+import io.swarmd.model.schedule.EffectiveService;
+import io.swarmd.model.service.UnversionedLabels;
 import io.swarmd.model.task.Slot;
 
 /**
@@ -52,13 +52,13 @@ public final class SlotVersions {
 
   /** The service with its previous spec for all slots. */
   public static Service previous(Service service, long set) {
-    return PresentService.of(newest(service, set).toBuilder().setSpec(previousSpec(service))
+    return EffectiveService.of(newest(service, set).toBuilder().setSpec(previousSpec(service))
         .setSpecVersion(service.getPreviousSpecVersion()).build());
   }
 
   /** The previous spec, with the steering labels and the number of tasks of now. */
   public static ServiceSpec previousSpec(Service service) {
-    ServiceSpec previous = SteeringLabels.as(service.getSpec(), service.getPreviousSpec());
+    ServiceSpec previous = UnversionedLabels.as(service.getSpec(), service.getPreviousSpec());
     return service.getSpec().hasReplicated() ? previous.toBuilder().setReplicated(service.getSpec().getReplicated()).build()
         : previous;
   }

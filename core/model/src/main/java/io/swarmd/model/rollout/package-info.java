@@ -1,2 +1,2 @@
-/** Careful updates: canaries and blue-green (orchestration sheet, section 23). */
+/** Rollouts: canaries and blue-green (orchestration sheet, section 23). */
 package io.swarmd.model.rollout;

@@ -7,7 +7,7 @@ package io.swarmd.model.scaling;
  * @param percentSum of the measured tasks, each as its aim counts it
  * @param silent tasks that should have figures by now, and have none
  */
-public record Load(Aim aim, double percentSum, long measured, long silent) {
+public record Load(ScalingTarget aim, double percentSum, long measured, long silent) {
 
   /** The mean of the measured tasks; 0 without any. */
   double percent() {

@@ -5,7 +5,7 @@ import io.swarmd.api.ResourceRequirements;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.schedule.Schedule;
-import io.swarmd.model.service.UnusableLabel;
+import io.swarmd.model.service.InvalidLabelException;
 import io.swarmd.model.text.PastedText;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,18 +18,18 @@ import java.util.Optional;
  * @param aims one or two
  * @param ofHelper whether a helper may be there that does the same
  */
-public record Scaling(List<Aim> aims, long min, long max, boolean ofHelper) {
+public record Scaling(List<ScalingTarget> aims, long min, long max, boolean ofHelper) {
 
   public static final String MIN = "swarmd.scale.min";
   public static final String MAX = "swarmd.scale.max";
   /** All our labels. */
-  public static final List<String> LABELS = List.of(Aim.Kind.CPU.label(), Aim.Kind.MEMORY.label(), MIN, MAX);
+  public static final List<String> LABELS = List.of(ScalingTarget.Kind.CPU.label(), ScalingTarget.Kind.MEMORY.label(), MIN, MAX);
 
   private static final String PREFIX = "swarmd.scale";
   private static final String HELPER = "swarm.autoscaler";
   private static final String HELPER_MIN = "swarm.autoscaler.minimum";
   private static final String HELPER_MAX = "swarm.autoscaler.maximum";
-  private static final Aim HELPER_AIM = new Aim(Aim.Kind.CPU, 70);
+  private static final ScalingTarget HELPER_AIM = new ScalingTarget(ScalingTarget.Kind.CPU, 70);
   private static final int MOST_TASKS = 1_000_000;
   /** A task may use many times what it reserves. */
   private static final int MOST_PERCENT = 10_000;
@@ -41,7 +41,7 @@ public record Scaling(List<Aim> aims, long min, long max, boolean ofHelper) {
 
   private static boolean isOurs(Annotations service) {
     return service.containsLabels(MAX) || service.containsLabels(MIN)
-        || service.containsLabels(Aim.Kind.CPU.label()) || service.containsLabels(Aim.Kind.MEMORY.label());
+        || service.containsLabels(ScalingTarget.Kind.CPU.label()) || service.containsLabels(ScalingTarget.Kind.MEMORY.label());
   }
 
   /** Whether only the labels of the helper ask for it. */
@@ -58,13 +58,13 @@ public record Scaling(List<Aim> aims, long min, long max, boolean ofHelper) {
   public static Optional<Scaling> of(ServiceSpec spec) {
     try {
       return isSet(spec.getAnnotations()) ? Optional.of(parse(spec)) : Optional.empty();
-    } catch (UnusableLabel unreadable) {
+    } catch (InvalidLabelException unreadable) {
       return Optional.empty();
     }
   }
 
   /** What is wrong with our labels of a service, in words for its user. */
-  public static Optional<String> fault(ServiceSpec spec) {
+  public static Optional<String> validate(ServiceSpec spec) {
     return spec.getAnnotations().getLabelsMap().keySet().stream()
         .filter(label -> (label + ".").startsWith(PREFIX + ".") && !LABELS.contains(label)).sorted().findFirst()
         .map(label -> "label " + label + ": there is no such label, only " + String.join(", ", LABELS))
@@ -78,7 +78,7 @@ public record Scaling(List<Aim> aims, long min, long max, boolean ofHelper) {
         parse(spec);
       }
       return Optional.empty();
-    } catch (UnusableLabel unreadable) {
+    } catch (InvalidLabelException unreadable) {
       return Optional.of(unreadable.getMessage());
     }
   }
@@ -88,45 +88,48 @@ public record Scaling(List<Aim> aims, long min, long max, boolean ofHelper) {
     boolean helper = isOfHelper(service);
     String named = helper ? HELPER : LABELS.stream().filter(service::containsLabels).findFirst().orElseThrow();
     if (!spec.hasReplicated()) {
-      throw new UnusableLabel(named, "only replicated services can be scaled by load, not global ones or jobs");
+      throw new InvalidLabelException(named, "only replicated services can be scaled by load, not global ones or jobs");
     }
     if (Schedule.isSet(service)) {
-      throw new UnusableLabel(named, "a service that runs by a schedule cannot be scaled by load");
+      throw new InvalidLabelException(named, "a service that runs by a schedule cannot be scaled by load");
     }
-    List<Aim> aims = helper ? List.of(HELPER_AIM) : aims(spec);
+    List<ScalingTarget> aims = helper ? List.of(HELPER_AIM) : aims(spec);
     if (aims.isEmpty()) {
-      throw new UnusableLabel(named, "there is no label " + Aim.Kind.CPU.label() + " or " + Aim.Kind.MEMORY.label()
+      throw new InvalidLabelException(named, "there is no label " + ScalingTarget.Kind.CPU.label() + " or "
+          + ScalingTarget.Kind.MEMORY.label()
           + " with the aim in percent, such as 70");
     }
     String least = helper ? HELPER_MIN : MIN;
     String most = helper ? HELPER_MAX : MAX;
     if (!service.containsLabels(most)) {
-      throw new UnusableLabel(named, "there is no label " + most + " with the highest number of tasks");
+      throw new InvalidLabelException(named, "there is no label " + most + " with the highest number of tasks");
     }
     int min = service.containsLabels(least) ? number(service, least, "", MOST_TASKS) : 1;
     int max = number(service, most, "", MOST_TASKS);
     if (min > max) {
-      throw new UnusableLabel(least, min + " is more than " + most + ", which is " + max);
+      throw new InvalidLabelException(least, min + " is more than " + most + ", which is " + max);
     }
     return new Scaling(aims, min, max, helper);
   }
 
-  private static List<Aim> aims(ServiceSpec spec) {
+  private static List<ScalingTarget> aims(ServiceSpec spec) {
     ResourceRequirements resources = spec.getTask().getResources();
-    List<Aim> aims = new ArrayList<>();
-    for (Aim.Kind kind : Aim.Kind.values()) {
+    List<ScalingTarget> aims = new ArrayList<>();
+    for (ScalingTarget.Kind kind : ScalingTarget.Kind.values()) {
       if (spec.getAnnotations().containsLabels(kind.label())) {
         int percent = number(spec.getAnnotations(), kind.label(), " *%?", MOST_PERCENT);
         if (kind.whole(resources) == 0) {
-          throw new UnusableLabel(kind.label(), "the service has no reservation or limit of memory that this is a share of");
+          throw new InvalidLabelException(kind.label(),
+              "the service has no reservation or limit of memory that this is a share of");
         }
         double limit = kind.amount(resources.getLimits());
         long highest = (long) Math.ceil(100 * limit / kind.whole(resources) / (1 + ScalingRule.TOLERANCE)) - 1;
         if (limit > 0 && percent > highest) {
-          throw new UnusableLabel(kind.label(), "the service would never grow, as the limit keeps a task from using a tenth more"
+          throw new InvalidLabelException(kind.label(),
+              "the service would never grow, as the limit keeps a task from using a tenth more"
               + " than " + percent + "%: aim at " + highest + " at most, or raise the limit");
         }
-        aims.add(new Aim(kind, percent));
+        aims.add(new ScalingTarget(kind, percent));
       }
     }
     return List.copyOf(aims);
@@ -138,7 +141,7 @@ public record Scaling(List<Aim> aims, long min, long max, boolean ofHelper) {
     String text = PastedText.trimmed(value);
     int number = text.matches("[0-9]{1,9}" + unit) ? Integer.parseInt(text.replaceAll("[^0-9]", "")) : 0;
     if (number < 1 || number > most) {
-      throw new UnusableLabel(label, "'" + value + "' is not a whole number from 1 to " + most);
+      throw new InvalidLabelException(label, "'" + value + "' is not a whole number from 1 to " + most);
     }
     return number;
   }

@@ -2,11 +2,11 @@ package io.swarmd.model.scaling;
 
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.CountChange;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Says why a service has as many tasks as it has, in the same words for the command line and the live page. Pure. */
+/** Says why a service has as many tasks as it has, in the same words for the command line and the web UI. Pure. */
 public final class ScalingText {
 
   private ScalingText() {}
@@ -18,7 +18,7 @@ public final class ScalingText {
 
   /** Such as {@code CPU 70%, memory 80%}. */
   public static String aims(Scaling scaling) {
-    return scaling.aims().stream().map(Aim::text).collect(Collectors.joining(", "));
+    return scaling.aims().stream().map(ScalingTarget::text).collect(Collectors.joining(", "));
   }
 
   /** Empty for a service without labels for scaling. */
@@ -30,7 +30,7 @@ public final class ScalingText {
   }
 
   private static String state(Service service) {
-    if (PresentService.isStopped(service.getSpec())) {
+    if (EffectiveService.isStopped(service.getSpec())) {
       return "not scaled while it is stopped";
     }
     if (service.getSpec().getReplicated().getReplicas() == 0) {

@@ -106,7 +106,7 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
   }
 
   /** What is wrong with our labels of a service, in words for its user. */
-  public static Optional<String> fault(Annotations service) {
+  public static Optional<String> validate(Annotations service) {
     String stopped = ServiceOption.STOPPED.value(service).orElse("true");
     if (!List.of("true", "false").contains(stopped.toLowerCase(Locale.ROOT))) {
       return Optional.of("label " + ServiceOption.STOPPED.label() + ": '" + stopped + "' is neither true nor false");

@@ -3,7 +3,7 @@ package io.swarmd.model.service;
 import io.swarmd.api.Mount;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.TaskSpec;
-import io.swarmd.model.container.SettingNeed;
+import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.model.engine.EngineNeed;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.scaling.Scaling;
@@ -28,7 +28,8 @@ public final class AdviceRule {
         + task.getPlacement().getPreferencesCount() + task.getPlacement().getConstraintsCount() > 0
         || task.getContainer().getMountsList().stream().anyMatch(mount -> mount.getType() == Mount.Type.CLUSTER)
         || spec.getAnnotations().containsLabels(SWARM_CRONJOB) || EngineNeed.of(task).isPresent()
-        || ExecJob.isEnabled(spec) || Scaling.isSet(spec.getAnnotations()) || SettingNeed.of(spec.getAnnotations()).isPresent()
+        || ExecJob.isEnabled(spec) || Scaling.isSet(spec.getAnnotations())
+        || NodeRequirement.of(spec.getAnnotations()).isPresent()
         || CAREFUL_UPDATES.stream().anyMatch(spec.getAnnotations()::containsLabels)
         || Available.asksForAny(Available.reservedBy(task));
   }

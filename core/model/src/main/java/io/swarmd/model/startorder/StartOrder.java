@@ -71,7 +71,7 @@ public final class StartOrder {
 
   /** What the service waits for; none when its label is missing or wrong. */
   public static List<Dependency> of(Annotations service) {
-    return isSet(service) && fault(service).isEmpty()
+    return isSet(service) && validate(service).isEmpty()
         ? texts(service).map(StartOrder::parse).toList() : List.of();
   }
 
@@ -84,15 +84,16 @@ public final class StartOrder {
   }
 
   /** What is wrong with the label of a service, in words for its user. */
-  public static Optional<String> fault(Annotations service) {
+  public static Optional<String> validate(Annotations service) {
     if (!isSet(service)) {
       return Optional.empty();
     }
     Set<String> named = new HashSet<>();
-    return texts(service).flatMap(text -> fault(text, named).stream()).findFirst().map(fault -> "label " + LABEL + ": " + fault);
+    return texts(service).flatMap(text -> validate(text, named).stream()).findFirst()
+        .map(fault -> "label " + LABEL + ": " + fault);
   }
 
-  private static Optional<String> fault(String text, Set<String> named) {
+  private static Optional<String> validate(String text, Set<String> named) {
     List<String> words = words(text);
     String service = words.getFirst();
     if (!SERVICE.matcher(service).matches()) {

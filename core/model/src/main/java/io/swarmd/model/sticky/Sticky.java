@@ -92,7 +92,7 @@ public enum Sticky {
   }
 
   /** Why the label is refused in this spec; empty if it is not. */
-  public static Optional<String> fault(ServiceSpec spec) {
+  public static Optional<String> validate(ServiceSpec spec) {
     String value = spec.getAnnotations().getLabelsOrDefault(LABEL, "false");
     Optional<String> fault = parse(value).map(sticky -> switch (sticky) {
       case OFF -> Optional.<String>empty();

@@ -12,7 +12,7 @@ import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.service.ServiceMode;
-import io.swarmd.model.service.SteeringLabels;
+import io.swarmd.model.service.UnversionedLabels;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskTemplate;
@@ -25,31 +25,32 @@ public final class SpecChange {
   private SpecChange() {}
 
   /**
-   * A change that a user asks for. The present spec becomes the previous one, unless only {@link SteeringLabels} change: then
+   * A change that a user asks for. The present spec becomes the previous one, unless only {@link UnversionedLabels} change: then
    * a rollback still leads to what it ran before.
    *
    * @param version the version of the service that the user has seen
    */
   public static Service.Builder asked(Service service, ServiceSpec spec, Version version) {
-    return CarefulChange.asked(service, usual(service, CarefulChange.stored(spec), version), RolloutPolicy.promotes(spec));
+    return RolloutTransitions.asked(service, usual(service, RolloutTransitions.stored(spec), version),
+        RolloutPolicy.promotes(spec));
   }
 
   private static Service.Builder usual(Service service, ServiceSpec spec, Version version) {
     Service.Builder changed = to(spec, service, version).clearUpdateStatus();
-    boolean onlySteered = !spec.equals(service.getSpec()) && spec.equals(SteeringLabels.as(spec, service.getSpec()));
+    boolean onlySteered = !spec.equals(service.getSpec()) && spec.equals(UnversionedLabels.as(spec, service.getSpec()));
     return onlySteered ? changed
         : changed.setPreviousSpec(service.getSpec()).setPreviousSpecVersion(service.getSpecVersion());
   }
 
   /** What a rollback leads to: the previous spec, but with the steering labels of now, and the count that the load asks for. */
   public static ServiceSpec back(Service service) {
-    return CarefulChange.concerns(service) || Scaling.of(service.getSpec()).isPresent() ? SlotVersions.previousSpec(service)
-        : SteeringLabels.as(service.getSpec(), service.getPreviousSpec());
+    return RolloutTransitions.concerns(service) || Scaling.of(service.getSpec()).isPresent() ? SlotVersions.previousSpec(service)
+        : UnversionedLabels.as(service.getSpec(), service.getPreviousSpec());
   }
 
   /** Whether managers may start tasks of the previous spec although no user asks for a rollback. */
   public static boolean mayReturnByItself(Service service) {
-    return service.hasPreviousSpec() && (CarefulChange.concerns(service)
+    return service.hasPreviousSpec() && (RolloutTransitions.concerns(service)
         || service.getSpec().getUpdate().getFailureAction() == UpdateConfig.FailureAction.ROLLBACK);
   }
 
@@ -60,7 +61,7 @@ public final class SpecChange {
     if (service.hasPreviousSpecVersion()) {
       back.setSpecVersion(service.getPreviousSpecVersion());
     }
-    return CarefulChange.rolledBack(service, back);
+    return RolloutTransitions.rolledBack(service, back);
   }
 
   private static Service.Builder to(ServiceSpec spec, Service service, Version version) {
@@ -84,11 +85,11 @@ public final class SpecChange {
    */
   public static Service byManagers(Service service, ServiceSpec spec) {
     Version version = service.getMeta().getVersion();
-    if (CarefulChange.concerns(service)) {
+    if (RolloutTransitions.concerns(service)) {
       // A mere restart brings nothing new to try, and nobody would come to promote it.
       boolean promotes = !service.getRollout().hasTrial()
           && spec.getTask().getForceUpdate() != service.getSpec().getTask().getForceUpdate();
-      return CarefulChange.asked(service, usual(service, spec, version), promotes).build();
+      return RolloutTransitions.asked(service, usual(service, spec, version), promotes).build();
     }
     return ServiceMode.of(service).job() || isUpdating(service)
         ? to(spec, service, version).build() : asked(service, spec, version).build();

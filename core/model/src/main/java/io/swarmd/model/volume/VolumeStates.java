@@ -15,7 +15,7 @@ public final class VolumeStates {
 
   private VolumeStates() {}
 
-  /** Whether the storage driver has made it. */
+  /** Whether the CSI plugin has made it. */
   public static boolean isCreated(Volume volume) {
     return !volume.getVolumeInfo().getVolumeId().isEmpty();
   }

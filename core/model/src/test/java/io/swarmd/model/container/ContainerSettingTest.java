@@ -17,7 +17,7 @@ class ContainerSettingTest {
 
   private static String read(String attribute, String value) {
     Annotations service = service(attribute, value);
-    assertThat(ContainerSetting.fault(service)).isEmpty();
+    assertThat(ContainerSetting.validate(service)).isEmpty();
     return ContainerSetting.all().stream().filter(setting -> setting.label().equals("swarmd." + attribute)).findFirst()
         .orElseThrow().in(service).map(Object::toString).orElse("nothing");
   }
@@ -65,7 +65,7 @@ class ContainerSettingTest {
       "cpu-shares          | 1.5            | \"1.5\" is no whole number",
       "selinux             | /data          | \"/data\" is wrong: write z for all mounts, or /data:z for the one at /data"})
   void aWrongValueIsNamed(String attribute, String value, String fault) {
-    assertThat(ContainerSetting.fault(service(attribute, value))).contains("label swarmd." + attribute + ": " + fault);
+    assertThat(ContainerSetting.validate(service(attribute, value))).contains("label swarmd." + attribute + ": " + fault);
   }
 
   @Test

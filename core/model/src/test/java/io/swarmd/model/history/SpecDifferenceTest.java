@@ -48,7 +48,7 @@ class SpecDifferenceTest {
         "stop grace period: 1m30s", "update order: start-first", "update parallelism: 2", "workdir: /srv");
   }
 
-  /** The live page shows summaries, and never environments and commands. */
+  /** The web UI shows summaries, and never environments and commands. */
   @Test
   void summariesNameWhatMayBeSecretWithoutItsValue() {
     before.getTaskBuilder().getContainerBuilder().setImage("web:1").addEnv("PASSWORD=abc").addEnv("OLD=1").addCommand("one");

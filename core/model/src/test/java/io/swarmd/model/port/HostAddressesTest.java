@@ -29,7 +29,7 @@ class HostAddressesTest {
   }
 
   private static List<String> of(String label, PortConfig port) {
-    assertThat(HostAddresses.fault(service(label))).isEmpty();
+    assertThat(HostAddresses.validate(service(label))).isEmpty();
     return HostAddresses.of(service(label).getAnnotations(), port).stream().map(IpAddress::toString).toList();
   }
 
@@ -60,12 +60,12 @@ class HostAddressesTest {
       "127.0.0.1:80:80|'label swarmd.host-ip: the service does not publish the port of \"127.0.0.1:80:80\": write one of "
           + "8080:80/tcp, 443:443/tcp, 53:53/udp behind the address'"})
   void aFaultSaysWhatToWrite(String label, String fault) {
-    assertThat(HostAddresses.fault(service(label))).contains(fault);
+    assertThat(HostAddresses.validate(service(label))).contains(fault);
   }
 
   @ParameterizedTest
   @CsvSource({"8080:80", "127.0.0.1:80", "127.0.0.1:8080:80/http", "::1:8080:80x", "127.0.0.1:8080-8081:80-81"})
   void whatIsNoAddressIsRefused(String label) {
-    assertThat(HostAddresses.fault(service(label))).isPresent();
+    assertThat(HostAddresses.validate(service(label))).isPresent();
   }
 }

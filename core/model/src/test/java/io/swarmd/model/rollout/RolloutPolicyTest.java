@@ -24,7 +24,7 @@ class RolloutPolicyTest {
   }
 
   private static RolloutPolicy policy(String labels) {
-    assertThat(RolloutPolicy.fault(spec(labels).build())).isEmpty();
+    assertThat(RolloutPolicy.validate(spec(labels).build())).isEmpty();
     return RolloutPolicy.of(spec(labels).build()).orElseThrow();
   }
 
@@ -76,7 +76,7 @@ class RolloutPolicyTest {
       canary=1;schedule=@daily                   | swarmd.canary: jobs and services with a schedule have no updates
       """)
   void refusesLabelsWithTheReason(String labels, String reason) {
-    assertThat(RolloutPolicy.fault(spec(labels).build()).orElseThrow()).startsWith("label " + reason);
+    assertThat(RolloutPolicy.validate(spec(labels).build()).orElseThrow()).startsWith("label " + reason);
   }
 
   @Test
@@ -88,8 +88,8 @@ class RolloutPolicyTest {
     ServiceSpec.Builder onHost = spec("update=blue-green");
     onHost.getEndpointBuilder().addPortsBuilder().setTargetPort(80).setPublishMode(PortConfig.PublishMode.HOST);
 
-    assertThat(RolloutPolicy.fault(global.build()).orElseThrow()).contains("a global service");
-    assertThat(RolloutPolicy.fault(job.build()).orElseThrow()).contains("jobs");
-    assertThat(RolloutPolicy.fault(onHost.build()).orElseThrow()).contains("port 80 in host mode");
+    assertThat(RolloutPolicy.validate(global.build()).orElseThrow()).contains("a global service");
+    assertThat(RolloutPolicy.validate(job.build()).orElseThrow()).contains("jobs");
+    assertThat(RolloutPolicy.validate(onHost.build()).orElseThrow()).contains("port 80 in host mode");
   }
 }

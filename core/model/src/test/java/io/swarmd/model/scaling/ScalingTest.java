@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ScalingTest {
 
   private static final String USUAL = ".cpu=70 .min=2 .max=20";
-  private static final Aim CPU = new Aim(Aim.Kind.CPU, 70);
-  private static final Aim MEMORY = new Aim(Aim.Kind.MEMORY, 50);
+  private static final ScalingTarget CPU = new ScalingTarget(ScalingTarget.Kind.CPU, 70);
+  private static final ScalingTarget MEMORY = new ScalingTarget(ScalingTarget.Kind.MEMORY, 50);
   private static final Scaling SCALING = new Scaling(List.of(CPU), 1, 100, false);
   private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
 
@@ -52,7 +52,7 @@ class ScalingTest {
       .cpu=70 .max=5 swarmd.schedule=@daily | swarmd.scale.cpu: a service that runs by a schedule cannot be scaled
       """)
   void wrongLabelsAreRefusedWithTheReason(String labels, String fault) {
-    assertThat(Scaling.fault(spec(labels, 1).build()).orElseThrow()).startsWith("label " + fault);
+    assertThat(Scaling.validate(spec(labels, 1).build()).orElseThrow()).startsWith("label " + fault);
     assertThat(Scaling.of(spec(labels, 1).build())).isEmpty();
   }
 
@@ -60,13 +60,14 @@ class ScalingTest {
   void onlyReplicatedServicesWithAnAimBelowTheirLimitAreScaled() {
     ServiceSpec.Builder global = spec(USUAL, 1);
     global.getGlobalBuilder();
-    assertThat(Scaling.fault(global.build()).orElseThrow()).contains("only replicated services");
+    assertThat(Scaling.validate(global.build()).orElseThrow()).contains("only replicated services");
 
     ServiceSpec.Builder limited = spec(".cpu=91% .max=5", 1);
     limited.getTaskBuilder().getResourcesBuilder().getLimitsBuilder().setNanoCpus(500_000_000);
-    assertThat(Scaling.fault(limited.build()).orElseThrow()).contains("would never grow", "aim at 90 at most");
+    assertThat(Scaling.validate(limited.build()).orElseThrow()).contains("would never grow", "aim at 90 at most");
     limited.getTaskBuilder().getResourcesBuilder().getReservationsBuilder().setNanoCpus(250_000_000);
-    assertThat(Scaling.of(limited.build())).contains(new Scaling(List.of(new Aim(Aim.Kind.CPU, 91)), 1, 5, false));
+    assertThat(Scaling.of(limited.build()))
+        .contains(new Scaling(List.of(new ScalingTarget(ScalingTarget.Kind.CPU, 91)), 1, 5, false));
   }
 
   @Test
@@ -75,7 +76,7 @@ class ScalingTest {
     assertThat(Scaling.of(spec(helper + " swarm.autoscaler.maximum=8", 1).build()))
         .contains(new Scaling(List.of(CPU), 3, 8, true));
     assertThat(Scaling.of(spec(helper + " " + USUAL, 1).build())).contains(new Scaling(List.of(CPU), 2, 20, false));
-    assertThat(Scaling.fault(spec(helper, 1).build())).isEmpty();
+    assertThat(Scaling.validate(spec(helper, 1).build())).isEmpty();
     assertThat(Scaling.unreadable(spec(helper, 1).build()).orElseThrow()).contains("no label swarm.autoscaler.maximum");
     assertThat(Scaling.isSet(spec("swarm.autoscaler=false", 1).getAnnotations())).isFalse();
   }
@@ -124,8 +125,8 @@ class ScalingTest {
 
   private static Service deployedWith3(long present) {
     ServiceSpec file = spec(USUAL, 3).build();
-    return AskedCount.first(file, CountSource.COUNT_OF_FILE).applyTo(Service.newBuilder().setSpec(file))
-        .setSpec(AskedCount.withCount(file, present)).build();
+    return RequestedReplicas.first(file, CountSource.COUNT_OF_FILE).applyTo(Service.newBuilder().setSpec(file))
+        .setSpec(RequestedReplicas.withCount(file, present)).build();
   }
 
   @ParameterizedTest
@@ -147,18 +148,19 @@ class ScalingTest {
       0 | COUNT_OF_FILE   |  3 |  3 |
       """)
   void deploysDoNotFightWithScaling(long present, CountSource source, long sent, long count, String warning) {
-    AskedCount asked = AskedCount.of(deployedWith3(present), spec(USUAL, sent).build(), source, NOON);
+    RequestedReplicas asked = RequestedReplicas.of(deployedWith3(present), spec(USUAL, sent).build(), source, NOON);
     assertThat(asked.count()).isEqualTo(count);
     assertThat(asked.warning()).isEqualTo(warning == null ? "" : "service web " + warning);
   }
 
   @Test
   void otherBoundsApplyAtOnceAndWithoutLabelsTheCountIsAsSent() {
-    AskedCount lower = AskedCount.of(deployedWith3(8), spec(".cpu=70 .max=5", 3).build(), CountSource.COUNT_OF_FILE, NOON);
+    RequestedReplicas lower =
+        RequestedReplicas.of(deployedWith3(8), spec(".cpu=70 .max=5", 3).build(), CountSource.COUNT_OF_FILE, NOON);
     assertThat(ScalingText.change(lower.status().orElseThrow().getLastChange()))
         .isEqualTo("8 to 5 tasks, to be within its bounds");
 
-    AskedCount plain = AskedCount.of(deployedWith3(8), spec("a=b", 3).build(), CountSource.COUNT_OF_FILE, NOON);
+    RequestedReplicas plain = RequestedReplicas.of(deployedWith3(8), spec("a=b", 3).build(), CountSource.COUNT_OF_FILE, NOON);
     assertThat(plain.applyTo(deployedWith3(8).toBuilder().setSpec(plain.spec())).build())
         .isEqualTo(Service.newBuilder().setSpec(spec("a=b", 3)).build());
   }

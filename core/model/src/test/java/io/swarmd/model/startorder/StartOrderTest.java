@@ -43,13 +43,13 @@ class StartOrderTest {
       "db,db:restart | service db is named twice",
       "db:service_healthy:service_started | service db has more than one condition"})
   void aWrongValueIsExplained(String value, String fault) {
-    assertThat(StartOrder.fault(service("web", value))).contains("label swarmd.depends-on: " + fault);
+    assertThat(StartOrder.validate(service("web", value))).contains("label swarmd.depends-on: " + fault);
     assertThat(StartOrder.of(service("web", value))).isEmpty();
   }
 
   @Test
   void anEmptyValueNamesNothing() {
-    assertThat(StartOrder.fault(service("web", " "))).isEmpty();
+    assertThat(StartOrder.validate(service("web", " "))).isEmpty();
     assertThat(StartOrder.of(service("web", " "))).isEmpty();
   }
 

@@ -23,8 +23,8 @@ class StickyTest {
     return spec.build();
   }
 
-  private static String fault(String value, Consumer<ServiceSpec.Builder> change) {
-    return Sticky.fault(spec(value, change)).orElse("");
+  private static String validate(String value, Consumer<ServiceSpec.Builder> change) {
+    return Sticky.validate(spec(value, change)).orElse("");
   }
 
   private static Mount.Builder volume(ServiceSpec.Builder spec, String source) {
@@ -37,41 +37,44 @@ class StickyTest {
     assertThat(Sticky.of(spec(" True", spec -> { }))).isEqualTo(Sticky.STAY);
     assertThat(Sticky.of(spec("move", spec -> { }))).isEqualTo(Sticky.MOVE);
     assertThat(Sticky.of(spec("false", spec -> { }))).isEqualTo(Sticky.OFF);
-    assertThat(fault("yes", spec -> { })).isEqualTo("label swarmd.sticky: 'yes' is not true, move or false");
+    assertThat(validate("yes", spec -> { })).isEqualTo("label swarmd.sticky: 'yes' is not true, move or false");
   }
 
   @Test
   void refusesWhatHasNoLastingSlotsOrTwoWriters() {
-    assertThat(fault("true", ServiceSpec.Builder::getReplicatedJobBuilder)).contains("no lasting slots");
-    assertThat(fault("true", spec -> spec.getAnnotationsBuilder().putLabels("swarmd.schedule", "@daily"))).contains("schedule");
-    assertThat(fault("true", ServiceSpec.Builder::getGlobalBuilder)).contains("global");
-    assertThat(fault("false", ServiceSpec.Builder::getGlobalBuilder)).isEmpty();
-    assertThat(fault("true", spec -> spec.getUpdateBuilder().setOrder(UpdateOrder.START_FIRST))).contains("start-first");
-    assertThat(fault("move", spec -> spec.getRollbackBuilder().setOrder(UpdateOrder.START_FIRST))).contains("start-first");
-    assertThat(fault("true", spec -> spec.getAnnotationsBuilder().putLabels("swarmd.update", "blue-green"))).contains("two");
-    assertThat(fault("true", spec -> spec.getAnnotationsBuilder().putLabels("swarmd.rebalance", "true"))).contains("rebalance");
+    assertThat(validate("true", ServiceSpec.Builder::getReplicatedJobBuilder)).contains("no lasting slots");
+    assertThat(validate("true", spec -> spec.getAnnotationsBuilder().putLabels("swarmd.schedule", "@daily")))
+        .contains("schedule");
+    assertThat(validate("true", ServiceSpec.Builder::getGlobalBuilder)).contains("global");
+    assertThat(validate("false", ServiceSpec.Builder::getGlobalBuilder)).isEmpty();
+    assertThat(validate("true", spec -> spec.getUpdateBuilder().setOrder(UpdateOrder.START_FIRST))).contains("start-first");
+    assertThat(validate("move", spec -> spec.getRollbackBuilder().setOrder(UpdateOrder.START_FIRST))).contains("start-first");
+    assertThat(validate("true", spec -> spec.getAnnotationsBuilder().putLabels("swarmd.update", "blue-green"))).contains("two");
+    assertThat(validate("true", spec -> spec.getAnnotationsBuilder().putLabels("swarmd.rebalance", "true")))
+        .contains("rebalance");
   }
 
   @Test
   void movesOnlyVolumesThatBelongToOneSlot() {
-    assertThat(fault("move", spec -> volume(spec, ""))).isEmpty();
-    assertThat(fault("move", spec -> volume(spec, "data-{{.Task.Slot}}"))).isEmpty();
-    assertThat(fault("true", spec -> volume(spec, "data"))).isEmpty();
-    assertThat(fault("move", spec -> volume(spec, "data"))).contains("/data", "several slots", "data-{{.Task.Slot}}");
-    assertThat(fault("move", spec -> volume(spec.setReplicated(spec.getReplicatedBuilder().setReplicas(1)), "data"))).isEmpty();
+    assertThat(validate("move", spec -> volume(spec, ""))).isEmpty();
+    assertThat(validate("move", spec -> volume(spec, "data-{{.Task.Slot}}"))).isEmpty();
+    assertThat(validate("true", spec -> volume(spec, "data"))).isEmpty();
+    assertThat(validate("move", spec -> volume(spec, "data"))).contains("/data", "several slots", "data-{{.Task.Slot}}");
+    assertThat(validate("move", spec -> volume(spec.setReplicated(spec.getReplicatedBuilder().setReplicas(1)), "data")))
+        .isEmpty();
     for (boolean scaled : new boolean[] {true, false}) {
-      assertThat(fault("move", spec -> {
+      assertThat(validate("move", spec -> {
         volume(spec.setReplicated(spec.getReplicatedBuilder().setReplicas(1)), "data");
         spec.getAnnotationsBuilder().putLabels("swarm.autoscaler", Boolean.toString(scaled));
       }).contains("several slots")).as("swarm.autoscaler=%s", scaled).isEqualTo(scaled);
     }
-    assertThat(fault("move", spec -> volume(spec, "{{.Task.Name}}"))).contains("differs");
-    assertThat(fault("move", spec -> volume(spec, "{{.Node.Hostname}}-{{.Task.Slot}}"))).contains("differs");
-    assertThat(fault("move", spec -> volume(spec, "{{.Task.Sloth}}"))).contains("expanding mounts failed");
-    assertThat(fault("move", spec -> volume(spec, "").getVolumeOptionsBuilder().getDriverConfigBuilder()
+    assertThat(validate("move", spec -> volume(spec, "{{.Task.Name}}"))).contains("differs");
+    assertThat(validate("move", spec -> volume(spec, "{{.Node.Hostname}}-{{.Task.Slot}}"))).contains("differs");
+    assertThat(validate("move", spec -> volume(spec, "{{.Task.Sloth}}"))).contains("expanding mounts failed");
+    assertThat(validate("move", spec -> volume(spec, "").getVolumeOptionsBuilder().getDriverConfigBuilder()
         .putOptions("type", "nfs"))).contains("without options");
-    assertThat(fault("move", spec -> volume(spec, "/srv").setType(Mount.Type.BIND))).contains("only volumes");
-    assertThat(fault("move", spec -> volume(spec, "/srv").setType(Mount.Type.BIND).setReadonly(true))).isEmpty();
+    assertThat(validate("move", spec -> volume(spec, "/srv").setType(Mount.Type.BIND))).contains("only volumes");
+    assertThat(validate("move", spec -> volume(spec, "/srv").setType(Mount.Type.BIND).setReadonly(true))).isEmpty();
   }
 
   @Test

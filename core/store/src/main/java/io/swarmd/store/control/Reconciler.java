@@ -38,7 +38,7 @@ public abstract class Reconciler<K> implements ControlLoop {
   private final ObjectFailures failures = new ObjectFailures();
   private WorkQueue<K> work = new WorkQueue<>();
 
-  /** Calls {@link #look} or {@link #lookAt} for each key that the change touches. */
+  /** Calls {@link #enqueue} or {@link #enqueueAt} for each key that the change touches. */
   protected abstract void changed(Change<?> change, StoreView after, Instant now);
 
   /** Calls {@link #write} for what the key lacks. */
@@ -59,7 +59,7 @@ public abstract class Reconciler<K> implements ControlLoop {
 
   /**
    * Called when a timer is due, and after somebody has run the waker of {@link #wakeBy}. A loop that waits for more than changes
-   * takes the results here, and calls {@link #look} for their keys.
+   * takes the results here, and calls {@link #enqueue} for their keys.
    */
   protected void woken(StoreView view, Instant now) {}
 
@@ -67,13 +67,13 @@ public abstract class Reconciler<K> implements ControlLoop {
   protected void settled(K key, Outcome outcome, Instant now) {}
 
   /** Asks for a look at the key in this turn. */
-  protected final void look(K key) {
-    work.look(key);
+  protected final void enqueue(K key) {
+    work.enqueue(key);
   }
 
   /** Asks for a look at the key at that time. */
-  protected final void lookAt(K key, Instant at) {
-    work.lookAt(key, at);
+  protected final void enqueueAt(K key, Instant at) {
+    work.enqueueAt(key, at);
   }
 
   /** Writes a unit for the key. A key may have several in flight, each written or not by itself. */
@@ -112,7 +112,7 @@ public abstract class Reconciler<K> implements ControlLoop {
   private List<Unit> turn(StoreView view, Instant now) {
     return work.turn(now, key -> {
       if (!failures.attempt(key, now, () -> reconcile(key, view, now))) {
-        lookAt(key, now.plus(ObjectFailures.RETRY));
+        enqueueAt(key, now.plus(ObjectFailures.RETRY));
       }
     });
   }

@@ -84,11 +84,11 @@ final class WorkQueue<K> {
   private final Map<K, Duration> pauses = new HashMap<>();
   private List<Unit> written = new ArrayList<>();
 
-  void look(K key) {
+  void enqueue(K key) {
     ready.add(key);
   }
 
-  void lookAt(K key, Instant at) {
+  void enqueueAt(K key, Instant at) {
     Timer<K> known = timers.get(key);
     if (known == null || at.isBefore(known.at())) {
       cancelTimer(key);
@@ -118,7 +118,7 @@ final class WorkQueue<K> {
 
   /** Has the keys that are due reconciled, in the order in which they were asked for, and returns what that wrote. */
   List<Unit> turn(Instant now, Consumer<K> reconcile) {
-    lookAtDue(now);
+    enqueueDue(now);
     for (int round = 0; !ready.isEmpty() && hasRoom(); round++) {
       if (round == ENDLESS) {
         throw new IllegalStateException("looks at " + ready.getFirst() + " ask for another one without end");
@@ -126,18 +126,18 @@ final class WorkQueue<K> {
       for (int left = ready.size(); left > 0 && hasRoom(); left--) {
         reconcile(ready.removeFirst(), reconcile);
       }
-      lookAtDue(now);
+      enqueueDue(now);
     }
     List<Unit> result = written;
     written = new ArrayList<>();
     return result;
   }
 
-  private void lookAtDue(Instant now) {
+  private void enqueueDue(Instant now) {
     while (!timersByTime.isEmpty() && !timersByTime.first().at().isAfter(now)) {
       K key = timersByTime.first().key();
       cancelTimer(key);
-      look(key);
+      enqueue(key);
     }
   }
 
@@ -175,7 +175,7 @@ final class WorkQueue<K> {
     if (--known.units == 0) {
       inFlight.remove(key);
       if (known.askedFor || known.goesOn && known.pause.isEmpty()) {
-        look(key);
+        enqueue(key);
       }
       known.pause.ifPresentOrElse(pause -> waitFor(pause, key, now), () -> pauses.remove(key));
     }
@@ -184,6 +184,6 @@ final class WorkQueue<K> {
   private void waitFor(Pause pause, K key, Instant now) {
     Duration span = pause.next(pauses.getOrDefault(key, Duration.ZERO));
     pauses.put(key, span);
-    lookAt(key, now.plus(span));
+    enqueueAt(key, now.plus(span));
   }
 }

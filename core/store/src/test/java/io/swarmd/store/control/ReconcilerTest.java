@@ -84,7 +84,7 @@ class ReconcilerTest {
 
   @Test
   void ofSeveralTimersOfAKeyTheEarliestCounts() {
-    loop.onLook = key -> List.of(5, 3, 4).forEach(seconds -> loop.lookAt(key, store.now().plusSeconds(seconds)));
+    loop.onLook = key -> List.of(5, 3, 4).forEach(seconds -> loop.enqueueAt(key, store.now().plusSeconds(seconds)));
     change("a");
     loop.onLook = key -> { };
     store.pass(SECOND.multipliedBy(2));
@@ -96,7 +96,7 @@ class ReconcilerTest {
 
   @Test
   void aLookAtAKeyCancelsItsTimer() {
-    loop.onLook = key -> loop.lookAt(key, store.now().plusSeconds(3));
+    loop.onLook = key -> loop.enqueueAt(key, store.now().plusSeconds(3));
     change("a", "b");
     loop.onLook = key -> { };
     change("a");
@@ -152,8 +152,8 @@ class ReconcilerTest {
     loop.onLook = loop::writeFor;
     loop.onSettled = key -> {
       loop.calls.add("settled " + key);
-      loop.look("b");
-      loop.look(key);
+      loop.enqueue("b");
+      loop.enqueue(key);
     };
     change("a");
     loop.onLook = key -> { };
@@ -164,7 +164,7 @@ class ReconcilerTest {
   @Test
   void whatTheLoopAsksOfItsKeyAfterAFailureWaitsForThePause() {
     loop.onLook = loop::writeFor;
-    loop.onSettled = loop::look;
+    loop.onSettled = loop::enqueue;
     change("a");
     failNext(CONFLICT);
     assertThat(loop.calls).containsExactly("a");
@@ -175,7 +175,7 @@ class ReconcilerTest {
   @Test
   void aLookThatWritesCanAskForTheNextOne() {
     loop.onLook = key -> {
-      loop.look(key);
+      loop.enqueue(key);
       loop.writeFor(key);
     };
     change("a");
@@ -188,7 +188,7 @@ class ReconcilerTest {
 
   @Test
   void aKeyThatAsksForItselfWithoutEndIsNamed() {
-    loop.onLook = key -> loop.look(key.equals("a") ? "b" : "a");
+    loop.onLook = key -> loop.enqueue(key.equals("a") ? "b" : "a");
     assertThatThrownBy(() -> change("a")).isInstanceOf(IllegalStateException.class).hasMessageContaining("looks at a");
   }
 
@@ -264,7 +264,7 @@ class ReconcilerTest {
     @Override
     protected void changed(Change<?> change, StoreView after, Instant now) {
       onChange.accept(change.id());
-      look(change.id());
+      enqueue(change.id());
     }
 
     @Override

@@ -25,7 +25,7 @@ final class RetiredNodes extends Reconciler<String> {
 
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
-    look(change.id());
+    enqueue(change.id());
   }
 
   @Override

@@ -64,7 +64,7 @@ public final class NetworkKeyRotation extends Reconciler<String> {
 
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
-    look(change.id());
+    enqueue(change.id());
   }
 
   @Override
@@ -75,7 +75,7 @@ public final class NetworkKeyRotation extends Reconciler<String> {
       } else if (!now.isBefore(nextRotation)) {
         write(withNewKeys(cluster));
       } else {
-        lookAt(clusterId, nextRotation);
+        enqueueAt(clusterId, nextRotation);
       }
     });
   }

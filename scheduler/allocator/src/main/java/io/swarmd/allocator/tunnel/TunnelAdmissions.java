@@ -65,7 +65,7 @@ public final class TunnelAdmissions extends Reconciler<String> {
       addresses.release(change.id());
     } else if (change.object() instanceof Node node) {
       addresses.keep(node);
-      look(change.id());
+      enqueue(change.id());
     }
   }
 
@@ -80,7 +80,7 @@ public final class TunnelAdmissions extends Reconciler<String> {
   private void leave(ByteString key, String nodeId) {
     Set<String> others = nodesByKey.get(key);
     others.remove(nodeId);
-    others.forEach(this::look);
+    others.forEach(this::enqueue);
     if (others.isEmpty()) {
       nodesByKey.remove(key);
     }

@@ -53,9 +53,9 @@ public final class ConstraintEnforcer extends Reconciler<String> {
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
     if (change.object() instanceof Node) {
-      look(change.id());
+      enqueue(change.id());
     } else if (isWokenBy(change, after)) {
-      after.all(Table.NODE).forEach(node -> look(node.getId()));
+      after.all(Table.NODE).forEach(node -> enqueue(node.getId()));
     }
   }
 

@@ -29,7 +29,7 @@ public final class VolumeEnforcer extends Reconciler<String> {
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
     if (change.object() instanceof Volume volume && volume.getSpec().getAvailability() == VolumeAvailability.DRAIN) {
-      look(volume.getId());
+      enqueue(volume.getId());
     }
   }
 

@@ -6,7 +6,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.restart.RestartRule;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
@@ -73,7 +73,7 @@ public final class TaskReaper extends Reconciler<TaskReaper.Key> {
   @Override
   protected void restart(StoreView view, Instant now) {
     gathered.clear();
-    view.all(Table.TASK).stream().filter(TaskReaper::ended).forEach(task -> look(new Key.Ended(task.getId())));
+    view.all(Table.TASK).stream().filter(TaskReaper::ended).forEach(task -> enqueue(new Key.Ended(task.getId())));
   }
 
   @Override
@@ -91,9 +91,9 @@ public final class TaskReaper extends Reconciler<TaskReaper.Key> {
   private void gather(Key key, Instant now) {
     gathered.add(key);
     if (gathered.size() > BATCH) {
-      look(NEXT_TICK);
+      enqueue(NEXT_TICK);
     } else {
-      lookAt(NEXT_TICK, now.plus(TICK));
+      enqueueAt(NEXT_TICK, now.plus(TICK));
     }
   }
 
@@ -101,13 +101,13 @@ public final class TaskReaper extends Reconciler<TaskReaper.Key> {
   protected void reconcile(Key key, StoreView view, Instant now) {
     switch (key) {
       case Key.Tick tick -> {
-        gathered.forEach(this::look);
+        gathered.forEach(this::enqueue);
         gathered.clear();
       }
       case Key.Ended(String taskId) ->
           view.get(Table.TASK, taskId).filter(TaskReaper::ended).ifPresent(task -> delete(key, task));
       case Key.History(Slot slot) -> view.get(Table.SERVICE, slot.serviceId())
-          .map(PresentService::of).ifPresent(service -> surplus(slot, service, view).forEach(task -> delete(key, task)));
+          .map(EffectiveService::of).ifPresent(service -> surplus(slot, service, view).forEach(task -> delete(key, task)));
     }
   }
 

@@ -10,9 +10,9 @@ import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.rollout.TaskRole;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.time.WireTime;
-import io.swarmd.model.update.CarefulChange;
+import io.swarmd.model.update.RolloutTransitions;
 import io.swarmd.model.update.SpecChange;
 import io.swarmd.orchestrator.update.TaskEnd;
 import io.swarmd.orchestrator.work.Writes;
@@ -53,7 +53,7 @@ public final class Rollouts extends Reconciler<String> {
   private static final class Watch {
 
     private final List<Long> of;
-    private final ErrorShare errors = new ErrorShare();
+    private final ErrorRate errors = new ErrorRate();
     /** Since when all tasks on trial run, or the set is kept. */
     private Optional<Instant> since = Optional.empty();
     private Instant nextReading = Instant.MIN;
@@ -109,7 +109,7 @@ public final class Rollouts extends Reconciler<String> {
     List<Long> of = List.of(rollout.getTrial().getVersion(), rollout.getNextSet(), rollout.getServingSet(),
         (long) rollout.getTrial().getFailure().length());
     watches.compute(service.getId(), (id, known) -> known != null && known.of.equals(of) ? known : new Watch(of));
-    look(service.getId());
+    enqueue(service.getId());
   }
 
   @Override
@@ -119,9 +119,9 @@ public final class Rollouts extends Reconciler<String> {
       case Service service -> take(service);
       case Task task when watches.containsKey(task.getServiceId()) -> {
         noteFailure(task, after);
-        lookAt(task.getServiceId(), now.plus(PAUSE));
+        enqueueAt(task.getServiceId(), now.plus(PAUSE));
       }
-      case Node node -> watches.keySet().forEach(id -> lookAt(id, now.plus(PAUSE)));
+      case Node node -> watches.keySet().forEach(id -> enqueueAt(id, now.plus(PAUSE)));
       default -> { }
     }
   }
@@ -132,7 +132,7 @@ public final class Rollouts extends Reconciler<String> {
     if (watch.failure.isEmpty() && TaskEnd.hasFailed(task, view)
         && view.get(Table.SERVICE, task.getServiceId()).filter(service -> TaskRole.of(service, task).isOnTrial()).isPresent()) {
       watch.failure = Optional.of(TaskEnd.describe(task));
-      look(task.getServiceId());
+      enqueue(task.getServiceId());
     }
   }
 
@@ -147,7 +147,7 @@ public final class Rollouts extends Reconciler<String> {
     boolean hasTrial = service.getRollout().hasTrial();
     Service next = RolloutPolicy.of(service.getSpec())
         .map(policy -> hasTrial ? tried(service, policy, watch, view, now) : kept(service, policy, watch, now))
-        .orElseGet(() -> CarefulChange.ended(service.toBuilder())).build();
+        .orElseGet(() -> RolloutTransitions.ended(service.toBuilder())).build();
     if (!next.equals(service)) {
       List<Unit.Write> writes = new ArrayList<>(List.of(new Unit.Update<>(Table.SERVICE, next)));
       if (!next.getSpec().equals(service.getSpec())) {
@@ -158,14 +158,14 @@ public final class Rollouts extends Reconciler<String> {
   }
 
   private Service.Builder kept(Service service, RolloutPolicy policy, Watch watch, Instant now) {
-    return isOver(service.getId(), watch.since(now).plus(policy.keepOld()), now) ? CarefulChange.ended(service.toBuilder())
+    return isOver(service.getId(), watch.since(now).plus(policy.keepOld()), now) ? RolloutTransitions.ended(service.toBuilder())
         : service.toBuilder();
   }
 
   /** If not, the service is looked at again at that time. */
   private boolean isOver(String serviceId, Instant end, Instant now) {
     if (now.isBefore(end)) {
-      lookAt(serviceId, end);
+      enqueueAt(serviceId, end);
     }
     return !now.isBefore(end);
   }
@@ -175,7 +175,7 @@ public final class Rollouts extends Reconciler<String> {
     if (!trial.getFailure().isEmpty()) {
       return failed(service, trial.getFailure(), policy, now);
     }
-    TrialSlots slots = TrialSlots.of(service, policy, view);
+    RolloutSlots slots = RolloutSlots.of(service, policy, view);
     boolean runs = slots.areUp() && slots.wanted() > 0;
     if (runs && policy.errors().isPresent()) {
       readErrors(service, slots, watch, now);
@@ -186,7 +186,7 @@ public final class Rollouts extends Reconciler<String> {
     Service.Builder next = service.toBuilder();
     next.getRolloutBuilder().setTrial(slots.trial());
     if (trial.getPromote() && slots.areUp()) {
-      return CarefulChange.promoted(next, policy);
+      return RolloutTransitions.promoted(next, policy);
     }
     if (runs) {
       return waiting(next, slots.text(policy), policy, watch, now);
@@ -201,13 +201,13 @@ public final class Rollouts extends Reconciler<String> {
         : policy.blueGreen() ? "the next set of tasks starts" : "the canaries start", now);
   }
 
-  private void readErrors(Service service, TrialSlots slots, Watch watch, Instant now) {
+  private void readErrors(Service service, RolloutSlots slots, Watch watch, Instant now) {
     if (!now.isBefore(watch.nextReading)) {
       watch.errors.read(slots.onTrial(), slots.others(), counts);
       watch.failure = watch.failure.or(watch.errors::failure);
       watch.nextReading = now.plus(BETWEEN_READINGS);
     }
-    lookAt(service.getId(), watch.nextReading);
+    enqueueAt(service.getId(), watch.nextReading);
   }
 
   /** All tasks on trial run. */
@@ -216,7 +216,7 @@ public final class Rollouts extends Reconciler<String> {
     boolean due = policy.promoteAfter().filter(time -> isOver(service.getId(), since.plus(time), now)).isPresent();
     Optional<String> doubt = policy.errors().flatMap(asked -> watch.errors.doubt());
     if (due && doubt.isEmpty()) {
-      return CarefulChange.promoted(service, policy);
+      return RolloutTransitions.promoted(service, policy);
     }
     String why = doubt.filter(it -> due || !now.isBefore(since.plus(FIRST_COUNTERS)))
         .map(it -> (policy.promoteAfter().isPresent() ? "; time does not promote it, as " : "; ") + it).orElse("");
@@ -234,7 +234,7 @@ public final class Rollouts extends Reconciler<String> {
 
   /** The status of a stopped service says that it is stopped. */
   private static Service.Builder saying(Service.Builder service, UpdateState state, String message, Instant now) {
-    if (PresentService.isStopped(service.getSpec())) {
+    if (EffectiveService.isStopped(service.getSpec())) {
       return service;
     }
     UpdateStatus.Builder status = service.getUpdateStatusBuilder().setState(state).setMessage(message);

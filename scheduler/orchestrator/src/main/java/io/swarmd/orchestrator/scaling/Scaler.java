@@ -7,19 +7,19 @@ import io.swarmd.api.v1.CountChange;
 import io.swarmd.api.v1.ScalingStatus;
 import io.swarmd.api.v1.ScalingStatus.Reason;
 import io.swarmd.model.rollout.TaskRole;
-import io.swarmd.model.scaling.Aim;
-import io.swarmd.model.scaling.AskedCount;
 import io.swarmd.model.scaling.Load;
+import io.swarmd.model.scaling.RequestedReplicas;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.scaling.ScalingRule;
 import io.swarmd.model.scaling.ScalingRule.Decision;
 import io.swarmd.model.scaling.ScalingRule.Memory;
+import io.swarmd.model.scaling.ScalingTarget;
 import io.swarmd.model.scaling.TaskUse;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.SpecChange;
-import io.swarmd.orchestrator.schedule.CommunityHelper;
+import io.swarmd.orchestrator.schedule.ThirdPartyController;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
@@ -49,8 +49,8 @@ public final class Scaler extends Reconciler<String> {
 
   private final TaskUse use;
   private final Map<String, Watched> watched = new HashMap<>();
-  private final CommunityHelper autoscaler =
-      new CommunityHelper(Scaling::runsHelper, service -> Scaling.isOfHelper(service.getSpec().getAnnotations()));
+  private final ThirdPartyController autoscaler =
+      new ThirdPartyController(Scaling::runsHelper, service -> Scaling.isOfHelper(service.getSpec().getAnnotations()));
 
   /** What this leader knows of a service that is awake. */
   private static final class Watched {
@@ -91,9 +91,9 @@ public final class Scaler extends Reconciler<String> {
 
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
-    autoscaler.take(change).forEach(this::look);
+    autoscaler.take(change).forEach(this::enqueue);
     if (isScaled(change)) {
-      look(change.id());
+      enqueue(change.id());
     }
   }
 
@@ -115,7 +115,7 @@ public final class Scaler extends Reconciler<String> {
       watched.remove(serviceId);
       store(service.toBuilder()
           .setScaling(service.getScaling().toBuilder().setReason(left ? Reason.LEFT_TO_HELPER : Reason.NO_FIGURES)));
-    } else if (left || count(service) == 0 || PresentService.isStopped(service.getSpec())) {
+    } else if (left || count(service) == 0 || EffectiveService.isStopped(service.getSpec())) {
       watched.remove(serviceId);
     } else {
       Watched known = watched.computeIfAbsent(serviceId, id -> new Watched());
@@ -124,7 +124,7 @@ public final class Scaler extends Reconciler<String> {
         follow(service, known, ScalingRule.decide(scaling.get(), count(service), loads(service, scaling.get(), known, view, now),
             SpecChange.isUpdating(service) || service.getRollout().hasTrial(), known.memory, now), now);
       }
-      lookAt(serviceId, known.due);
+      enqueueAt(serviceId, known.due);
     }
   }
 
@@ -140,7 +140,7 @@ public final class Scaler extends Reconciler<String> {
       known.looksWithOtherReason = 0;
       status.setLastChange(CountChange.newBuilder().setFrom(count(service)).setTo(decision.count())
           .setAt(WireTime.timestamp(now)).setCause(decision.cause()).setPercent((int) Math.round(decision.percent())));
-      store(service.toBuilder().setSpec(AskedCount.withCount(service.getSpec(), decision.count())).setScaling(status));
+      store(service.toBuilder().setSpec(RequestedReplicas.withCount(service.getSpec(), decision.count())).setScaling(status));
       return;
     }
     known.memory = decision.memory();
@@ -182,7 +182,7 @@ public final class Scaler extends Reconciler<String> {
     return scaling.aims().stream().map(aim -> load(service, aim, running, since, now)).toList();
   }
 
-  private Load load(Service service, Aim aim, List<Task> running, Map<String, Instant> since, Instant now) {
+  private Load load(Service service, ScalingTarget aim, List<Task> running, Map<String, Instant> since, Instant now) {
     Load load = new Load(aim, 0, 0, 0);
     for (Task task : running) {
       Duration age = Duration.between(since.get(task.getId()), now);

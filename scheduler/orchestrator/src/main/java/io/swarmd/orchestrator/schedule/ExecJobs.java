@@ -12,10 +12,10 @@ import io.swarmd.api.v1.ScheduledCommand;
 import io.swarmd.api.v1.TaskCommand;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.rollout.TaskRole;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.ExecRuns;
 import io.swarmd.model.schedule.PlannedTimes;
-import io.swarmd.model.schedule.PresentService;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
@@ -65,7 +65,7 @@ public final class ExecJobs extends Reconciler<String> {
   private final Map<String, List<Run>> claimed = new HashMap<>();
   private final Map<String, List<Run>> running = new HashMap<>();
   private final Map<String, List<Ended>> ended = new HashMap<>();
-  private final CommunityHelper ofelia = new CommunityHelper(ExecJob::runsHelper, ExecJobs::hasJobs);
+  private final ThirdPartyController ofelia = new ThirdPartyController(ExecJob::runsHelper, ExecJobs::hasJobs);
   private Runnable wake = () -> { };
 
   public ExecJobs(TaskCommands commands) {
@@ -100,15 +100,15 @@ public final class ExecJobs extends Reconciler<String> {
     ofelia.clear();
     super.restart(view, now);
     view.find(Index.RESOURCE_BY_KIND, Index.kindKey(ExecRuns.EXTENSION.getAnnotations().getName()))
-        .forEach(stored -> ExecRuns.serviceId(stored).ifPresent(this::look));
+        .forEach(stored -> ExecRuns.serviceId(stored).ifPresent(this::enqueue));
     woken(view, now);
   }
 
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
-    ofelia.take(change).forEach(this::look);
+    ofelia.take(change).forEach(this::enqueue);
     if (change.wasOrIs(Service.class, ExecJobs::hasJobs)) {
-      look(change.id());
+      enqueue(change.id());
     }
   }
 
@@ -123,7 +123,7 @@ public final class ExecJobs extends Reconciler<String> {
       running.get(run.serviceId()).remove(run);
       running.remove(run.serviceId(), List.of());
       ended.computeIfAbsent(run.serviceId(), id -> new ArrayList<>()).add(next);
-      look(run.serviceId());
+      enqueue(run.serviceId());
     }
   }
 
@@ -160,11 +160,11 @@ public final class ExecJobs extends Reconciler<String> {
     if (ofelia.runs()) {
       return command.setTimes(PlannedTimes.LEFT_TO_HELPER).build();
     }
-    if (PresentService.isStopped(service.getSpec())) {
+    if (EffectiveService.isStopped(service.getSpec())) {
       return command.clearTimes().build();
     }
     PlannedTimes times = PlannedTimes.of(command.getTimes(), job.schedule(), now);
-    times.next().ifPresent(next -> lookAt(service.getId(), next));
+    times.next().ifPresent(next -> enqueueAt(service.getId(), next));
     long goOn = running.getOrDefault(service.getId(), List.of()).stream().filter(run -> run.job().equals(job.name())).count();
     if (times.due().isPresent() && goOn < (job.noOverlap() ? 1 : MOST_AT_ONCE)) {
       claim(service, job, command.setStarted(WireTime.timestamp(now)).clearTask().clearEnd(), view);
@@ -218,7 +218,7 @@ public final class ExecJobs extends Reconciler<String> {
         runs.forEach(this::send);
       }
       // Forgets the ends that are stored now.
-      look(serviceId);
+      enqueue(serviceId);
     }
   }
 

@@ -4,8 +4,8 @@ import io.swarmd.api.Service;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.ScheduledRuns;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.schedule.PlannedTimes;
-import io.swarmd.model.schedule.PresentService;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.time.WireTime;
 import java.time.Instant;
@@ -30,7 +30,7 @@ record SchedulePlan(Service service, Optional<Instant> next) {
    * @param helperRuns whether a helper starts the services that have its labels
    */
   static SchedulePlan of(Service service, boolean running, boolean helperRuns, Instant now) {
-    boolean stopped = PresentService.isStopped(service.getSpec());
+    boolean stopped = EffectiveService.isStopped(service.getSpec());
     if (!Schedule.isSet(service.getSpec().getAnnotations())) {
       Service plain = service.hasScheduledRuns() ? service.toBuilder().clearScheduledRuns().build() : service;
       return new SchedulePlan(stopped ? saying(plain, STOPPED) : plain, Optional.empty());
@@ -59,7 +59,7 @@ record SchedulePlan(Service service, Optional<Instant> next) {
     boolean asked = !runs.getSchedule().isEmpty() && forced > runs.getForced();
     Service.Builder changed = service.toBuilder().setScheduledRuns(times.noted().toBuilder().setForced(forced));
     if ((times.due().isPresent() || asked) && !(running && !schedule.replaces())) {
-      changed = PresentService.begin(changed.build(), schedule);
+      changed = EffectiveService.begin(changed.build(), schedule);
       changed.getJobStatusBuilder().setLastExecution(WireTime.timestamp(times.due().orElse(now)));
     }
     String next = times.next().map(time -> "next run " + time.atOffset(ZoneOffset.UTC)).orElse("never runs again");

@@ -2,7 +2,7 @@ package io.swarmd.orchestrator.schedule;
 
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;
@@ -23,8 +23,8 @@ import java.util.List;
  */
 public final class Schedules extends Reconciler<String> {
 
-  private final CommunityHelper cronjob =
-      new CommunityHelper(Schedule::runsHelper, service -> Schedule.isOfHelper(service.getSpec().getAnnotations()));
+  private final ThirdPartyController cronjob =
+      new ThirdPartyController(Schedule::runsHelper, service -> Schedule.isOfHelper(service.getSpec().getAnnotations()));
 
   @Override
   public String name() {
@@ -49,15 +49,15 @@ public final class Schedules extends Reconciler<String> {
 
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
-    cronjob.take(change).forEach(this::look);
+    cronjob.take(change).forEach(this::enqueue);
     if (isScheduledOrStopped((Service) change.object())) {
-      look(change.id());
+      enqueue(change.id());
     }
   }
 
   private static boolean isScheduledOrStopped(Service service) {
     return service.hasScheduledRuns() || Schedule.isSet(service.getSpec().getAnnotations())
-        || PresentService.isStopped(service.getSpec());
+        || EffectiveService.isStopped(service.getSpec());
   }
 
   @Override
@@ -67,7 +67,7 @@ public final class Schedules extends Reconciler<String> {
       if (!plan.service().equals(service)) {
         write(serviceId, Unit.of(serviceId, new Unit.Update<>(Table.SERVICE, plan.service())));
       }
-      plan.next().ifPresent(next -> lookAt(serviceId, next));
+      plan.next().ifPresent(next -> enqueueAt(serviceId, next));
     });
   }
 
@@ -76,7 +76,7 @@ public final class Schedules extends Reconciler<String> {
     if (!service.getScheduledRuns().hasRun()) {
       return false;
     }
-    Service run = PresentService.of(service);
+    Service run = EffectiveService.of(service);
     List<Task> tasks = view.find(Index.TASK_BY_SERVICE, service.getId()).stream().filter(Iteration.of(run)::counts).toList();
     long begun = tasks.stream().mapToLong(Task::getSlot).distinct().count();
     return tasks.stream().anyMatch(task -> TaskStates.wanted(task) && !TaskStates.completed(task))

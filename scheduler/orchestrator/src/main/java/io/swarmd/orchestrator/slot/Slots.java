@@ -2,7 +2,7 @@ package io.swarmd.orchestrator.slot;
 
 import io.swarmd.api.Task;
 import io.swarmd.model.node.NodeFitness;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
 import io.swarmd.store.Index;
@@ -32,6 +32,6 @@ public final class Slots {
 
   /** How the service runs its tasks at present; {@link ServiceMode#UNSET} when it is deleted. */
   public static ServiceMode mode(Task task, StoreView view) {
-    return view.get(Table.SERVICE, task.getServiceId()).map(PresentService::of).map(ServiceMode::of).orElse(ServiceMode.UNSET);
+    return view.get(Table.SERVICE, task.getServiceId()).map(EffectiveService::of).map(ServiceMode::of).orElse(ServiceMode.UNSET);
   }
 }

@@ -68,7 +68,7 @@ public final class StartGate extends Reconciler<String> {
   private void take(Service service, Instant now) {
     if (service.getWaitsForOthers()) {
       waiting.putIfAbsent(service.getId(), now);
-      look(service.getId());
+      enqueue(service.getId());
     } else {
       waiting.remove(service.getId());
     }
@@ -91,18 +91,18 @@ public final class StartGate extends Reconciler<String> {
       case Task task -> {
         lookAtDependents(task.getServiceAnnotations().getName(), after, now);
         if (task.getWaitsForOthers() && waiting.containsKey(task.getServiceId())) {
-          lookAt(task.getServiceId(), now.plus(PAUSE));
+          enqueueAt(task.getServiceId(), now.plus(PAUSE));
         }
       }
       // A global service may be complete without a node that is gone.
-      case Node node -> waiting.keySet().forEach(id -> lookAt(id, now.plus(PAUSE)));
+      case Node node -> waiting.keySet().forEach(id -> enqueueAt(id, now.plus(PAUSE)));
       default -> { }
     }
   }
 
   private void lookAtDependents(String name, StoreView view, Instant now) {
     dependents(name, view).stream().map(Service::getId).filter(waiting::containsKey)
-        .forEach(id -> lookAt(id, now.plus(PAUSE)));
+        .forEach(id -> enqueueAt(id, now.plus(PAUSE)));
   }
 
   @Override
@@ -132,7 +132,7 @@ public final class StartGate extends Reconciler<String> {
     explained.forEach(task -> write(serviceId, Unit.of(task.getId(), new Unit.Update<>(Table.TASK, task.toBuilder()
         .setStatus(task.getStatus().toBuilder().setErr(text).setTimestamp(WireTime.timestamp(now))).build()))));
     if (explained.size() < outdated.size()) {
-      lookAt(serviceId, next);
+      enqueueAt(serviceId, next);
     } else if (!explained.isEmpty()) {
       Duration pause = TEXT_PAUSE.multipliedBy(explained.size());
       waiting.put(serviceId, now.plus(pause.compareTo(PAUSE) < 0 ? PAUSE : pause));

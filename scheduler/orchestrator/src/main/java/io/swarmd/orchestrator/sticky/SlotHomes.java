@@ -69,19 +69,19 @@ public final class SlotHomes extends Reconciler<Slot> {
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
     switch (change.object()) {
-      case Task task when isOfStickySlot(task, after) -> look(Slot.of(task));
+      case Task task when isOfStickySlot(task, after) -> enqueue(Slot.of(task));
       case Service service when changesLabel(service, change) -> {
-        after.find(Index.TASK_BY_SERVICE, service.getId()).forEach(task -> look(Slot.of(task)));
+        after.find(Index.TASK_BY_SERVICE, service.getId()).forEach(task -> enqueue(Slot.of(task)));
         StickyPlan.homes(service.getId(), after).forEach(this::lookAtSlot);
       }
       case Resource resource -> SlotHome.of(resource).ifPresent(this::lookAtSlot);
-      case Node node -> moving.forEach(this::look);
+      case Node node -> moving.forEach(this::enqueue);
       default -> { }
     }
   }
 
   private void lookAtSlot(SlotHome home) {
-    look(Slot.numbered(home.serviceId(), home.slot()));
+    enqueue(Slot.numbered(home.serviceId(), home.slot()));
   }
 
   private static boolean changesLabel(Service service, Change<?> change) {

@@ -5,7 +5,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateConfig.FailureAction;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.api.UpdateStatus.UpdateState;
-import io.swarmd.model.scaling.AskedCount;
+import io.swarmd.model.scaling.RequestedReplicas;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.Slot;
@@ -86,7 +86,7 @@ final class RollingUpdate {
   /** A step of scaling by load is no update, so it does not end one (orchestration sheet, 22.4.1). */
   static boolean isSameUpdate(ServiceSpec one, ServiceSpec other) {
     return one.equals(other) || one.hasReplicated() && Scaling.isSet(one.getAnnotations())
-        && AskedCount.withCount(one, other.getReplicated().getReplicas()).equals(other);
+        && RequestedReplicas.withCount(one, other.getReplicated().getReplicas()).equals(other);
   }
 
   /**

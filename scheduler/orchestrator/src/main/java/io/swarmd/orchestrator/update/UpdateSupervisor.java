@@ -13,7 +13,7 @@ import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.UpdateRule;
 import io.swarmd.orchestrator.slot.Slots;
-import io.swarmd.orchestrator.startorder.Followers;
+import io.swarmd.orchestrator.startorder.DependentRestarts;
 import io.swarmd.orchestrator.update.RollingUpdate.Stage;
 import io.swarmd.orchestrator.work.Reason;
 import io.swarmd.orchestrator.work.TimedQueue;
@@ -498,7 +498,7 @@ public final class UpdateSupervisor {
       List<Unit.Write> writes = new ArrayList<>();
       writes.add(new Unit.Update<>(Table.SERVICE, changed));
       if (next.change() instanceof StatusChange.Complete) {
-        writes.addAll(Followers.restart(changed, before));
+        writes.addAll(DependentRestarts.restart(changed, before));
       }
       if (next.change() instanceof StatusChange.RollBack) {
         before.get(Table.SERVICE, serviceId).ifPresent(service -> writes.addAll(Writes.history(service, changed, before, at)));

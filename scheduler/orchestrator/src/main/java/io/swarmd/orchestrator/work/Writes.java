@@ -4,7 +4,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.history.ServiceHistory;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
@@ -72,8 +72,8 @@ public final class Writes {
    * services or neither does.
    */
   public static boolean asksTheSame(Service before, Service after) {
-    Service one = PresentService.of(before);
-    Service other = PresentService.of(after);
+    Service one = EffectiveService.of(before);
+    Service other = EffectiveService.of(after);
     return one.getWaitsForOthers() == other.getWaitsForOthers() && one.getSpecVersion().equals(other.getSpecVersion()) && one.getSpec().equals(other.getSpec())
         && one.getJobStatus().getJobIteration().equals(other.getJobStatus().getJobIteration())
         && one.getRollout().equals(other.getRollout());

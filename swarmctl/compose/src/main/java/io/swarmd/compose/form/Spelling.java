@@ -15,16 +15,16 @@ final class Spelling {
   private Spelling() {}
 
   /** Continues the sentence that says that the name is unknown. */
-  static String hint(String name, ObjectForm form) {
-    for (Map.Entry<String, Form> inner : form.attributes().entrySet()) {
-      if (inner.getValue() instanceof ObjectForm object && object.attributes().containsKey(name)) {
+  static String hint(String name, ObjectSchema form) {
+    for (Map.Entry<String, Schema> inner : form.attributes().entrySet()) {
+      if (inner.getValue() instanceof ObjectSchema object && object.attributes().containsKey(name)) {
         return ": it belongs below " + inner.getKey();
       }
     }
-    if (ComposeForm.attributesOfService().containsKey(name)) {
+    if (ComposeSchema.attributesOfService().containsKey(name)) {
       return ": it is an attribute of services, so check how far it is indented";
     }
-    if (ComposeForm.attributesOfFile().containsKey(name)) {
+    if (ComposeSchema.attributesOfFile().containsKey(name)) {
       return ": it belongs to the top level, so do not indent it";
     }
     if (FORMER.containsKey(name)) {

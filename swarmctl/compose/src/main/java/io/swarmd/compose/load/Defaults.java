@@ -1,6 +1,6 @@
 package io.swarmd.compose.load;
 
-import io.swarmd.compose.form.ComposeForm;
+import io.swarmd.compose.form.ComposeSchema;
 import io.swarmd.compose.problem.Place;
 import io.swarmd.compose.yaml.Value;
 import io.swarmd.compose.yaml.Value.Fields;
@@ -47,7 +47,7 @@ final class Defaults {
         fields.put(kind, named(objects, name));
       }
     }
-    return ComposeForm.fileInOrder(new Fields(fields, project.place()));
+    return ComposeSchema.fileInOrder(new Fields(fields, project.place()));
   }
 
   private static boolean usesDefaultNetwork(Fields service) {
@@ -106,7 +106,7 @@ final class Defaults {
         depend(dependencies, beforeColon(name), false, other.place());
       }
     }
-    return ComposeForm.serviceInOrder(
+    return ComposeSchema.serviceInOrder(
         dependencies.isEmpty() ? changed : changed.with("depends_on", new Fields(dependencies, service.place())));
   }
 

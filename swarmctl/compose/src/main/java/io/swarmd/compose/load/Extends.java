@@ -1,6 +1,6 @@
 package io.swarmd.compose.load;
 
-import io.swarmd.compose.form.ComposeForm;
+import io.swarmd.compose.form.ComposeSchema;
 import io.swarmd.compose.problem.Attribute;
 import io.swarmd.compose.problem.ComposeException;
 import io.swarmd.compose.problem.Place;
@@ -84,7 +84,7 @@ final class Extends {
     Source from = base.get("file") instanceof Scalar(String path, Place _)
         ? others.computeIfAbsent(Sources.local(path, place, attribute), file -> other(file, place, attribute)) : source;
     if (from.whole.containsKey(baseName)) {
-      return ComposeForm.SERVICE.merged(from.whole.get(baseName), fields.without("extends"));
+      return ComposeSchema.SERVICE.merged(from.whole.get(baseName), fields.without("extends"));
     }
     Value extending = from.services.apply(baseName);
     if (extending == null) {
@@ -93,7 +93,7 @@ final class Extends {
     }
     Value whole = Value.unmarked(extended(extending, baseName, from, links));
     from.whole.put(baseName, whole);
-    return ComposeForm.SERVICE.merged(whole, fields.without("extends"));
+    return ComposeSchema.SERVICE.merged(whole, fields.without("extends"));
   }
 
   /** Only services that are asked for are looked at: the others of that file may have errors. */
@@ -104,9 +104,9 @@ final class Extends {
       for (Value document : documents) {
         if (document instanceof Fields top && top.get("services") instanceof Fields services && services.get(name) != null) {
           Attribute at = Attribute.root(sources.report()).child("services").child(name);
-          Value service = ComposeForm.SERVICE.normalize(Interpolation.fill(services.get(name), variables, at), at);
+          Value service = ComposeSchema.SERVICE.normalize(Interpolation.fill(services.get(name), variables, at), at);
           sources.report().check();
-          merged = ComposeForm.SERVICE.merged(merged, new RelativePaths(file.getParent(), home).ofService(service));
+          merged = ComposeSchema.SERVICE.merged(merged, new RelativePaths(file.getParent(), home).ofService(service));
         }
       }
       return merged;

@@ -1,6 +1,6 @@
 package io.swarmd.compose.load;
 
-import io.swarmd.compose.form.ComposeForm;
+import io.swarmd.compose.form.ComposeSchema;
 import io.swarmd.compose.problem.Attribute;
 import io.swarmd.compose.problem.ComposeException;
 import io.swarmd.compose.problem.Place;
@@ -53,11 +53,11 @@ final class Loader {
           : new Problem(new Place(sources.name(file), 0), "", "there is no such file: check its path");
       for (Value document : sources.documents(file, variables, missing)) {
         Attribute root = Attribute.root(sources.report());
-        Value read = ComposeForm.FILE.normalize(Interpolation.fill(document, variables, root), root);
+        Value read = ComposeSchema.FILE.normalize(Interpolation.fill(document, variables, root), root);
         sources.report().check();
         if (read instanceof Fields fields) {
           Fields complete = included(fields, directory, variables, chain);
-          merged = ComposeForm.FILE.merged(merged, new Extends(sources, home, variables).apply(complete, file));
+          merged = ComposeSchema.FILE.merged(merged, new Extends(sources, home, variables).apply(complete, file));
         }
       }
     }
@@ -72,7 +72,7 @@ final class Loader {
     }
     Value all = file.without("include");
     for (Value include : named) {
-      all = ComposeForm.FILE.merged(resources(include((Fields) include, variables, including)), all);
+      all = ComposeSchema.FILE.merged(resources(include((Fields) include, variables, including)), all);
     }
     return (Fields) all;
   }

@@ -1,7 +1,7 @@
 package io.swarmd.compose.load;
 
 import io.swarmd.compose.ComposeRequest;
-import io.swarmd.compose.form.ComposeForm;
+import io.swarmd.compose.form.ComposeSchema;
 import io.swarmd.compose.problem.Attribute;
 import io.swarmd.compose.problem.ComposeException;
 import io.swarmd.compose.problem.Place;
@@ -39,7 +39,7 @@ public record ProjectSource(String name, Path directory, List<Path> files, Field
     Variables variables = found.variables().with(NAME_VARIABLE, name);
     Attribute root = Attribute.root(sources.report());
     Value merged = new Loader(sources, shell.get("HOME")).load(found.files(), found.directory(), variables);
-    if (!(ComposeForm.FILE.completed(merged, root) instanceof Fields whole)) {
+    if (!(ComposeSchema.FILE.completed(merged, root) instanceof Fields whole)) {
       throw new ComposeException(new Problem(new Place(sources.name(found.files().getFirst()), 0), "",
           "this file is empty: write services:, and a service below it"));
     }
@@ -53,7 +53,7 @@ public record ProjectSource(String name, Path directory, List<Path> files, Field
     ((Fields) project.get("services")).fields().forEach((key, service) -> {
       if (isActive((Fields) service, active)) {
         // It stays active wherever the written project is read.
-        services.put(key, ComposeForm.serviceInOrder(environment.ofService(key, ((Fields) service).without("profiles"))));
+        services.put(key, ComposeSchema.serviceInOrder(environment.ofService(key, ((Fields) service).without("profiles"))));
       } else {
         inactive.add(key);
       }

@@ -38,7 +38,7 @@ class EveryAttributeTest {
         }
       });
     }
-    assertThat(seen).as("attributes of the samples").containsAll(ComposeForm.attributesOfService().keySet());
+    assertThat(seen).as("attributes of the samples").containsAll(ComposeSchema.attributesOfService().keySet());
     seen.removeAll(effective);
     assertThat(seen).as("attributes without effect").isEqualTo(USED_UP);
   }

@@ -54,7 +54,7 @@ public final class NetworkCheckCommand {
     if (!NetworkTraits.overlay(network) || NetworkTraits.ingress(network)) {
       throw new CommandException("network " + in.argument() + " connects no tasks on different nodes: name another one");
     }
-    Map<String, NodePlace> nodes = nodes(in);
+    Map<String, NodeAddresses> nodes = nodes(in);
     TestedTasks tasks = TestedTasks.of(network, in.control().listTasks(ListTasksRequest.newBuilder()
         .setFilters(ListTasksRequest.Filters.newBuilder().addDesiredStates(TaskState.RUNNING)
             .addDesiredStates(TaskState.COMPLETE)).build()).getTasksList(), nodes.keySet());
@@ -71,10 +71,10 @@ public final class NetworkCheckCommand {
     }
   }
 
-  private static Map<String, NodePlace> nodes(Invocation in) {
+  private static Map<String, NodeAddresses> nodes(Invocation in) {
     return in.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
-        .map(node -> new NodePlace(in.resolveNames() && !Names.of(node).isEmpty() ? Names.of(node) : node.getId(), node))
-        .collect(Collectors.toMap(NodePlace::id, node -> node));
+        .map(node -> new NodeAddresses(in.resolveNames() && !Names.of(node).isEmpty() ? Names.of(node) : node.getId(), node))
+        .collect(Collectors.toMap(NodeAddresses::id, node -> node));
   }
 
   private static int dataPort(Invocation in) {

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * @param dataPort the UDP port of overlay networks
  */
 record Summary(
-    Network network, Map<String, NodePlace> nodes, TestedTasks tasks, Map<String, Outcome> outcomes, int dataPort) {
+    Network network, Map<String, NodeAddresses> nodes, TestedTasks tasks, Map<String, Outcome> outcomes, int dataPort) {
 
   NetworkCheck check() {
     List<CheckedWay> ways = outcomes.keySet().stream().flatMap(this::ways)
@@ -34,8 +34,8 @@ record Summary(
         .max().orElse(0);
     return NetworkCheck.newBuilder().setNetworkId(network.getId())
         .setNetworkName(network.getSpec().getAnnotations().getName()).addAllWays(ways)
-        .addAllFaults(new WayFaults(nodes, NetworkTraits.tunnelled(network), dataPort, mtu).of(ways))
-        .addAllUntested(nodes.values().stream().sorted(Comparator.comparing(NodePlace::name))
+        .addAllFaults(new PathDiagnosis(nodes, NetworkTraits.tunnelled(network), dataPort, mtu).of(ways))
+        .addAllUntested(nodes.values().stream().sorted(Comparator.comparing(NodeAddresses::name))
             .flatMap(node -> untested(node).stream()).toList()).build();
   }
 
@@ -47,7 +47,7 @@ record Summary(
         .map(answer -> way(nodes.get(from), nodes.get(nodesByTask.get(answer.getTaskId())), answer));
   }
 
-  private static CheckedWay way(NodePlace from, NodePlace to, ProbeAnswer answer) {
+  private static CheckedWay way(NodeAddresses from, NodeAddresses to, ProbeAnswer answer) {
     return CheckedWay.newBuilder().setFromNodeId(from.id()).setFromNode(from.name()).setToNodeId(to.id()).setToNode(to.name())
         .setState(state(answer)).setMicroseconds(answer.getMicroseconds())
         .setDetail(answer.getOnlyTcp() ? "large packets not tested, the task there answers TCP only" : answer.getDetail())
@@ -59,14 +59,14 @@ record Summary(
         : answer.getSmallAnswered() ? State.ONLY_SMALL : State.NO_ANSWER;
   }
 
-  private Optional<UntestedNode> untested(NodePlace node) {
+  private Optional<UntestedNode> untested(NodeAddresses node) {
     Optional<Outcome> outcome = Optional.ofNullable(outcomes.get(node.id()));
     return outcome.flatMap(Outcome::result).isPresent() ? Optional.empty() : Optional.of(
         UntestedNode.newBuilder().setNodeId(node.id()).setNode(node.name())
             .setReason(outcome.map(Outcome::refusal).orElseGet(() -> reason(node))).build());
   }
 
-  private String reason(NodePlace node) {
+  private String reason(NodeAddresses node) {
     return !tasks.nodes().contains(node.id()) ? "no task in the network runs there"
         : node.isDown() ? "the node is down"
         : node.isDockerEngine() ? "a Docker Engine answers test packets, but sends none"

@@ -14,8 +14,8 @@ import io.swarmd.api.SpreadOver;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.rollout.RolloutPolicy;
-import io.swarmd.model.scaling.Aim;
 import io.swarmd.model.scaling.Scaling;
+import io.swarmd.model.scaling.ScalingTarget;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.swarmctl.command.Flag;
@@ -109,8 +109,8 @@ public final class Options {
             RolloutPolicy.ERRORS),
         label(Flag.text("--keep-old", "10m", "how long the old tasks stay after a blue-green promotion"), RolloutPolicy.KEEP_OLD),
         label(Flag.text("--scale-cpu", "", "scale by load: the percent of its CPU that a task should use; empty for no aim"),
-            Aim.Kind.CPU.label()),
-        label(Flag.text("--scale-memory", "", "the same for its memory"), Aim.Kind.MEMORY.label()),
+            ScalingTarget.Kind.CPU.label()),
+        label(Flag.text("--scale-memory", "", "the same for its memory"), ScalingTarget.Kind.MEMORY.label()),
         label(Flag.text("--scale-min", "1", "the fewest tasks when it is scaled by load"), Scaling.MIN),
         label(Flag.text("--scale-max", "", "the most tasks when it is scaled by load"), Scaling.MAX),
         label(Flag.text("--sticky", "false", "whether slots return to the node that has their data: true, move or false")

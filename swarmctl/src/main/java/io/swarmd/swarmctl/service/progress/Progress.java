@@ -13,7 +13,7 @@ import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.Rollout;
 import io.swarmd.api.v1.WaitingTask;
 import io.swarmd.model.rollout.TaskRole;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.text.VisibleText;
@@ -136,10 +136,10 @@ public final class Progress {
         control.getService(GetServiceRequest.newBuilder().setServiceId(asked.getId()).build()).getService();
     ServiceStatus status = control.listServiceStatuses(
         ListServiceStatusesRequest.newBuilder().addServices(asked.getId()).build()).getStatuses(0);
-    if (PresentService.isStopped(stored.getSpec())) {
+    if (EffectiveService.isStopped(stored.getSpec())) {
       return status.getRunningTasks() == 0;
     }
-    boolean scheduled = PresentService.isScheduled(stored);
+    boolean scheduled = EffectiveService.isScheduled(stored);
     long forced = asked.getSpec().getTask().getForceUpdate();
     if (scheduled && (asked.getScheduledRuns().getSchedule().isEmpty() || forced <= asked.getScheduledRuns().getForced())) {
       // Nobody asked for a run: its tasks wait on purpose.
@@ -154,7 +154,7 @@ public final class Progress {
       NextSteps.of(stored).forEach(display::printLine);
       return true;
     }
-    Service service = PresentService.of(stored);
+    Service service = EffectiveService.of(stored);
     List<Task> current = control.listTasks(ListTasksRequest.newBuilder().setFilters(ListTasksRequest.Filters
         .newBuilder().addServiceIds(asked.getId()).setUpToDate(!scheduled)).build()).getTasksList().stream()
         .filter(task -> !scheduled || task.getJobIteration().equals(service.getJobStatus().getJobIteration()))

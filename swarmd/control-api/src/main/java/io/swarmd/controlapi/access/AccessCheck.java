@@ -36,7 +36,8 @@ import java.util.Set;
 
 /**
  * Holds the access policy for every call of a user, on the manager that answers it (teams sheet, 2.1 and 2.5). A call needs the
- * {@link LeastRole} of its method for as long as it lasts. Calls of nodes and of the machine's owner pass untouched. Thread-safe.
+ * {@link RequiredRole} of its method for as long as it lasts. Calls of nodes and of the machine's owner pass untouched.
+ * Thread-safe.
  */
 public final class AccessCheck implements ServerInterceptor {
 
@@ -70,7 +71,7 @@ public final class AccessCheck implements ServerInterceptor {
   private final class UserCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     private final User user;
-    private final LeastRole role;
+    private final RequiredRole role;
     /** Set under the lock, so that nothing is sent after the end. */
     private boolean closed;
     private volatile boolean ended;
@@ -80,7 +81,7 @@ public final class AccessCheck implements ServerInterceptor {
     UserCall(ServerCall<Q, A> call, User user) {
       super(call);
       this.user = user;
-      this.role = LeastRole.of(call.getMethodDescriptor().getFullMethodName());
+      this.role = RequiredRole.of(call.getMethodDescriptor().getFullMethodName());
     }
 
     /** Ends the call unless the user may make it now. */

@@ -56,9 +56,9 @@ final class TrialDeployment {
 
   static TestDeploymentResponse of(Environment environment, StoreView snapshot, User user, Rights rights,
       TestDeploymentRequest request) {
-    if (!LeastRole.MEMBER.isHeldBy(rights)) {
+    if (!RequiredRole.MEMBER.isHeldBy(rights)) {
       return TestDeploymentResponse.newBuilder().setRefusal(
-          Refusal.denied(user, "deploy: that is for " + LeastRole.MEMBER.people()).getStatus().getDescription()).build();
+          Refusal.denied(user, "deploy: that is for " + RequiredRole.MEMBER.people()).getStatus().getDescription()).build();
     }
     return new TrialDeployment(environment, new DryRun(environment, snapshot, user, rights)).deploy(request);
   }

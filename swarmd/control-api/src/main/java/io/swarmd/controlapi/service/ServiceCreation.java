@@ -10,12 +10,12 @@ import io.swarmd.controlapi.network.Ingress;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.id.ObjectId;
 import io.swarmd.model.release.Release;
-import io.swarmd.model.scaling.AskedCount;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.scaling.RequestedReplicas;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.startorder.StartOrder;
-import io.swarmd.model.update.CarefulChange;
+import io.swarmd.model.update.RolloutTransitions;
 import io.swarmd.store.StoreException;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -36,7 +36,7 @@ public final class ServiceCreation {
     ServiceSpec spec = request.getSpec();
     SpecRules.check(request.hasSpec(), spec);
     SpecRules.checkNewConstraints(spec, ServiceSpec.getDefaultInstance());
-    Service.Builder asked = Service.newBuilder().setId(ObjectId.next(environment.random())).setSpec(CarefulChange.stored(spec))
+    Service.Builder asked = Service.newBuilder().setId(ObjectId.next(environment.random())).setSpec(RolloutTransitions.stored(spec))
         .setSpecVersion(Version.getDefaultInstance()).setWaitsForOthers(!StartOrder.of(spec.getAnnotations()).isEmpty());
     if (ServiceMode.of(spec).job()) {
       asked.setJobStatus(JobIterations.first(environment.now()));
@@ -45,9 +45,9 @@ public final class ServiceCreation {
       }
     }
     return snapshot -> {
-      AskedCount count = UpgradeGate.isOpen(snapshot, Release.THIRD) ? AskedCount.first(spec, request.getCountSource())
-          : AskedCount.unscaled(spec);
-      Service service = count.applyTo(PresentService.withRuns(asked)).build();
+      RequestedReplicas count = UpgradeGate.isOpen(snapshot, Release.THIRD) ? RequestedReplicas.first(spec, request.getCountSource())
+          : RequestedReplicas.unscaled(spec);
+      Service service = count.applyTo(EffectiveService.withRuns(asked)).build();
       NetworkUse.checkNotIngress(snapshot, spec);
       PortUse.check(snapshot, spec, service.getId());
       if (Ingress.neededBy(spec.getEndpoint())) {

@@ -12,12 +12,12 @@ import io.swarmd.controlapi.network.Ingress;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.release.Release;
-import io.swarmd.model.scaling.AskedCount;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.scaling.RequestedReplicas;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.time.WireTime;
-import io.swarmd.model.update.CarefulChange;
+import io.swarmd.model.update.RolloutTransitions;
 import io.swarmd.model.update.SpecChange;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -54,9 +54,9 @@ public final class ServiceUpdate {
         Service stored = Services.find(tx, request.getServiceId());
         boolean back = request.getRollback() == UpdateServiceRequest.Rollback.PREVIOUS && stored.hasPreviousSpec();
         ServiceSpec asked = back ? SpecChange.back(stored) : RegistryLogin.withoutForeign(spec, stored);
-        AskedCount count = stored.hasScaling() || UpgradeGate.isOpen(tx, Release.THIRD)
-            ? AskedCount.of(stored, asked, back ? CountSource.COUNT_BY_HAND : request.getCountSource(), environment.now())
-            : AskedCount.unscaled(asked);
+        RequestedReplicas count = stored.hasScaling() || UpgradeGate.isOpen(tx, Release.THIRD)
+            ? RequestedReplicas.of(stored, asked, back ? CountSource.COUNT_BY_HAND : request.getCountSource(), environment.now())
+            : RequestedReplicas.unscaled(asked);
         Service changed = count.applyTo(
             changed(tx, stored, back ? request : request.toBuilder().setSpec(count.spec()).build()).toBuilder()).build();
         NetworkUse.checkIngressThere(ingressThere, changed.getSpec());
@@ -79,11 +79,11 @@ public final class ServiceUpdate {
       throw Refusal.unimplemented("renaming services is not supported");
     }
     Service.Builder changed = request.getRollback() == UpdateServiceRequest.Rollback.PREVIOUS
-        ? CarefulChange.rolledBack(stored, rolledBack(stored)) : SpecChange.asked(stored, spec, request.getServiceVersion());
+        ? RolloutTransitions.rolledBack(stored, rolledBack(stored)) : SpecChange.asked(stored, spec, request.getServiceVersion());
     if (UpgradeGate.isOpen(tx, Release.THIRD)) {
-      PresentService.withRuns(changed);
+      EffectiveService.withRuns(changed);
     }
-    if (ServiceMode.of(stored).job() && !PresentService.isScheduled(changed.build())) {
+    if (ServiceMode.of(stored).job() && !EffectiveService.isScheduled(changed.build())) {
       // A job starts a new iteration. It has no update status, as nothing would ever complete it.
       changed.clearUpdateStatus().setJobStatus(JobIterations.next(stored.getJobStatus(), environment.now()))
           .setWaitsForOthers(!StartOrder.of(changed.getSpec().getAnnotations()).isEmpty());

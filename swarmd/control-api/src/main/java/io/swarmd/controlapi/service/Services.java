@@ -26,7 +26,7 @@ import io.swarmd.controlapi.listing.Runtimes;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.rollout.TaskRole;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.UpdateRule;
@@ -177,7 +177,7 @@ public final class Services {
 
     /** A service with a schedule does, whatever its mode is. */
     private static boolean runsAsJob(Service service) {
-      return ServiceMode.of(service).job() || PresentService.isScheduled(service) && service.getScheduledRuns().hasRun();
+      return ServiceMode.of(service).job() || EffectiveService.isScheduled(service) && service.getScheduledRuns().hasRun();
     }
 
     private static long desired(Service service, Collection<Task> tasks, Predicate<Task> counted) {

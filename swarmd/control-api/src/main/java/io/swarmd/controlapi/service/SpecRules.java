@@ -49,19 +49,19 @@ final class SpecRules {
     checkTask(spec.getTask(), spec.getAnnotations());
     ModeRules.check(spec);
     EndpointRules.check(spec.getEndpoint());
-    HostAddresses.fault(spec).or(() -> StartOrder.fault(spec.getAnnotations()))
-        .or(() -> ContainerSetting.fault(spec.getAnnotations())).or(() -> Schedule.fault(spec.getAnnotations())).ifPresent(fault -> {
+    HostAddresses.validate(spec).or(() -> StartOrder.validate(spec.getAnnotations()))
+        .or(() -> ContainerSetting.validate(spec.getAnnotations())).or(() -> Schedule.validate(spec.getAnnotations())).ifPresent(fault -> {
           throw Refusal.invalidArgument(fault);
         });
-    Sticky.fault(spec).ifPresent(fault -> {
+    Sticky.validate(spec).ifPresent(fault -> {
       throw Refusal.invalidArgument(fault);
     });
     KnownValues.check(spec);
-    Scaling.fault(spec).ifPresent(fault -> {
+    Scaling.validate(spec).ifPresent(fault -> {
       throw Refusal.invalidArgument(fault);
     });
     checkAvoided(spec.getAnnotations());
-    RolloutPolicy.fault(spec).ifPresent(fault -> {
+    RolloutPolicy.validate(spec).ifPresent(fault -> {
       throw Refusal.invalidArgument(fault);
     });
   }

@@ -87,7 +87,7 @@ public final class Tasks {
 
     private Optional<TaskDrift> drift(String serviceId) {
       return view.get(Table.SERVICE, serviceId)
-          // Only the spec is up to date, also for slots that keep the previous one during a careful update.
+          // Only the spec is up to date, also for slots that keep the previous one during a rollout.
           .map(service -> new TaskDrift(service.toBuilder().clearRollout().build(), id -> view.get(Table.NODE, id)));
     }
   }

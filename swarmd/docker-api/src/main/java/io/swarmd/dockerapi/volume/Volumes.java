@@ -143,7 +143,7 @@ public final class Volumes {
     }
     VolumeSpec spec = VolumeShapes.read(call.body());
     if (ENGINES_OWN.contains(spec.getDriver().getName())) {
-      throw Failure.invalid("a volume of the cluster cannot be made by the driver local: name a storage driver with --driver");
+      throw Failure.invalid("a volume of the cluster cannot be made by the driver local: name a CSI plugin with --driver");
     }
     return new Reply.Json(201, VolumeShapes.toJson(
         managers.control().createVolume(CreateVolumeRequest.newBuilder().setSpec(spec).build()).getVolume()));

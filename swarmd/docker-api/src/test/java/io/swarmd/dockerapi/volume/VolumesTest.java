@@ -139,7 +139,7 @@ class VolumesTest {
         .contains("ClusterVolumeSpec.Availability: \\'sleep\\' is none of active, pause, drain");
     for (String driver : List.of("'local'", "''")) {
       assertThat(node.ask("POST /volumes/create", body.replace("'folders'", driver))).startsWith("400")
-          .contains("name a storage driver with --driver");
+          .contains("name a CSI plugin with --driver");
     }
     node.isManager = false;
     assertThat(node.ask("POST /volumes/create", body)).startsWith("503");

@@ -6,7 +6,7 @@ import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
@@ -55,7 +55,7 @@ public final class Convergence {
   }
 
   private Optional<String> missing(Service stored) {
-    Service service = PresentService.of(stored);
+    Service service = EffectiveService.of(stored);
     return ServiceMode.of(service).job()
         ? new JobGoal(view, claims, service).missing() : new ServiceGoal(view, claims, service).missing();
   }

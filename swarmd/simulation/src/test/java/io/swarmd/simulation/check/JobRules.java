@@ -3,7 +3,7 @@ package io.swarmd.simulation.check;
 import io.swarmd.api.ReplicatedJob;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
@@ -55,7 +55,7 @@ final class JobRules {
   }
 
   private void check(Task task, StoreView after) {
-    Optional<Service> job = after.get(Table.SERVICE, task.getServiceId()).map(PresentService::of);
+    Optional<Service> job = after.get(Table.SERVICE, task.getServiceId()).map(EffectiveService::of);
     if (job.isEmpty() || !task.getJobIteration().equals(job.get().getJobStatus().getJobIteration())) {
       violations.add("a job that is gone, or in another iteration, got " + TaskRules.describe(task));
       return;

@@ -2,7 +2,7 @@ package io.swarmd.simulation.check;
 
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.ScheduledRuns;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;
@@ -25,7 +25,7 @@ final class ScheduleRules {
 
   /** Whether managers say by the update status when the service runs next, or that it is stopped. */
   static boolean isAbout(Service service) {
-    return Schedule.isSet(service.getSpec().getAnnotations()) || PresentService.isStopped(service.getSpec());
+    return Schedule.isSet(service.getSpec().getAnnotations()) || EffectiveService.isStopped(service.getSpec());
   }
 
   void check(ChangeSet committed) {

@@ -7,11 +7,11 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateConfig.FailureAction;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.model.rollout.RolloutPolicy;
-import io.swarmd.model.scaling.AskedCount;
+import io.swarmd.model.scaling.RequestedReplicas;
 import io.swarmd.model.scaling.Scaling;
-import io.swarmd.model.schedule.PresentService;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.service.ServiceMode;
-import io.swarmd.model.service.SteeringLabels;
+import io.swarmd.model.service.UnversionedLabels;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
@@ -112,7 +112,7 @@ final class UpdateRules {
     long count = now.getSpec().getReplicated().getReplicas();
     return Scaling.of(before.getSpec()).filter(scaling -> scaling.bounded(count) == count).isPresent()
         && now.equals(before.toBuilder().setMeta(now.getMeta()).setScaling(now.getScaling())
-            .setSpec(AskedCount.withCount(before.getSpec(), count)).build());
+            .setSpec(RequestedReplicas.withCount(before.getSpec(), count)).build());
   }
 
   /** Trials have other transitions. {@link RolloutRules} checks where they lead. */
@@ -125,7 +125,7 @@ final class UpdateRules {
     if (failed && !now.hasPreviousSpec() && change.old().hasPreviousSpec()) {
       changedByManagers.accept(change);
     }
-    if (!PresentService.isStopped(now.getSpec()) && !now.getRollout().hasKept()
+    if (!EffectiveService.isStopped(now.getSpec()) && !now.getRollout().hasKept()
         && (state(now) == UpdateState.COMPLETED || state(now) == UpdateState.ROLLBACK_COMPLETED)) {
       complete(now, after);
     }
@@ -134,7 +134,7 @@ final class UpdateRules {
   /** Whether a user requested the update or rollback, which is always allowed. */
   private static boolean asked(Service before, Service now) {
     boolean onlySteered = !now.getSpec().equals(before.getSpec())
-        && SteeringLabels.without(now.getSpec()).equals(SteeringLabels.without(before.getSpec()));
+        && UnversionedLabels.without(now.getSpec()).equals(UnversionedLabels.without(before.getSpec()));
     return !now.hasUpdateStatus() && (onlySteered || now.hasPreviousSpec() && now.getPreviousSpec().equals(before.getSpec()))
         || state(now) == UpdateState.ROLLBACK_STARTED && now.getPreviousSpec().equals(before.getSpec())
             && (now.getUpdateStatus().getMessage().equals(ASKED) && now.getSpec().equals(SpecChange.back(before))

@@ -51,7 +51,7 @@ public final class AccessControl {
    * @param routes gets the routes for logging in
    * @param own clients that name no user
    */
-  public static Handler accessFilter(Access access, boolean isSecure, Routes routes, Managers own, Visits visits) {
+  public static Handler accessFilter(Access access, boolean isSecure, Routes routes, Managers own, WebStreams visits) {
     Sessions sessions = new Sessions();
     if (access instanceof Access.Login(String password)) {
       new LoginRoute(password, isSecure, sessions).routes(routes);
@@ -86,10 +86,10 @@ public final class AccessControl {
 
     private final Access access;
     private final Sessions sessions;
-    private final Visits visits;
+    private final WebStreams visits;
     private final AtomicBoolean hadPolicy = new AtomicBoolean();
 
-    AccessFilter(Access access, Sessions sessions, Visits visits) {
+    AccessFilter(Access access, Sessions sessions, WebStreams visits) {
       this.access = access;
       this.sessions = sessions;
       this.visits = visits;
@@ -206,7 +206,7 @@ public final class AccessControl {
         }
         user = known.get();
       }
-      Visit visit = new Visit(user.toBuilder().setAddress(RequestUser.address(request)).build(), Optional.of(policy));
+      WebCaller visit = new WebCaller(user.toBuilder().setAddress(RequestUser.address(request)).build(), Optional.of(policy));
       RequestUser.set(request, visit.user());
       return visit.rights().isKnown() ? Optional.empty()
           : Optional.of(new Refusal(403, visit.refusal(), user.getWay() == User.Way.OIDC));

@@ -54,13 +54,13 @@ final class ProviderLogin {
   private static final JsonMapper JSON = new JsonMapper();
 
   private final Managers own;
-  private final Visits visits;
+  private final WebStreams visits;
   private final boolean isSecure;
   private final Sessions signatures = new Sessions();
   private final Semaphore free = new Semaphore(AT_A_TIME, true);
 
   /** @param own clients that name no user */
-  ProviderLogin(Managers own, Visits visits, boolean isSecure) {
+  ProviderLogin(Managers own, WebStreams visits, boolean isSecure) {
     this.own = own;
     this.visits = visits;
     this.isSecure = isSecure;
@@ -169,7 +169,7 @@ final class ProviderLogin {
           : refuse(stranger, 401, String.valueOf(refused.getStatus().getDescription()));
     }
     User user = checked.getUser().toBuilder().setAddress(call.client()).build();
-    Visit visit = new Visit(user, Optional.of(policy));
+    WebCaller visit = new WebCaller(user, Optional.of(policy));
     if (!visit.rights().isKnown()) {
       throw refuse(user, 403, visit.refusal() + (checked.getMissingGroups().isEmpty() ? "" : ": " + checked.getMissingGroups()));
     }

@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.util.RawValue;
 import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
-import io.swarmd.web.access.Visits;
+import io.swarmd.web.access.WebStreams;
 import io.swarmd.web.live.LiveSwarm;
 
 /** Past tasks and addresses of tasks. Browsers request them only when needed; the live updates would be too large with them. */
-public record HistoryRoutes(LiveSwarm swarm, Visits visits) {
+public record HistoryRoutes(LiveSwarm swarm, WebStreams visits) {
 
   public void routes(Routes routes) {
     routes.get("/api/services/{id}/past", this::past).get("/api/addresses/{id}", this::addresses);

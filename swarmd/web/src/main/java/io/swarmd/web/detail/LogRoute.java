@@ -14,7 +14,7 @@ import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.dockerapi.log.LineFormat;
 import io.swarmd.dockerapi.log.LogReading;
-import io.swarmd.web.access.Visits;
+import io.swarmd.web.access.WebStreams;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -29,10 +29,10 @@ public final class LogRoute {
   private static final int LINES = 100;
 
   private final Managers managers;
-  private final Visits visits;
+  private final WebStreams visits;
   private final Semaphore free = new Semaphore(MAX);
 
-  public LogRoute(Managers managers, Visits visits) {
+  public LogRoute(Managers managers, WebStreams visits) {
     this.visits = visits;
     this.managers = managers;
   }
@@ -50,7 +50,7 @@ public final class LogRoute {
         out.write(new LogEvents().failure(MAX + " logs are read already: close one"));
         return;
       }
-      try (Visits.OpenStream stream = visits.open(call).orElseThrow(() -> new IOException("the user has lost access"))) {
+      try (WebStreams.OpenStream stream = visits.open(call).orElseThrow(() -> new IOException("the user has lost access"))) {
         copy(request, out, client, stream.context());
       } finally {
         free.release();

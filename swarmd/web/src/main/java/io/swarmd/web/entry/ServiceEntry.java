@@ -14,8 +14,8 @@ import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.Rollout;
 import io.swarmd.api.v1.ScalingStatus;
 import io.swarmd.model.rollout.RolloutPolicy;
-import io.swarmd.model.scaling.Aim;
 import io.swarmd.model.scaling.Scaling;
+import io.swarmd.model.scaling.ScalingTarget;
 import io.swarmd.model.scaling.ScalingText;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.sticky.Sticky;
@@ -84,7 +84,8 @@ public final class ServiceEntry {
       ScalingStatus status = service.getScaling();
       entry.text("scaleRule", ScalingText.rule(scaling)).number("scaleMin", scaling.min()).number("scaleMax", scaling.max())
           .flag("scaleAtMax", status.getReason() == ScalingStatus.Reason.AT_MAX);
-      scaling.aims().forEach(aim -> entry.number(aim.kind() == Aim.Kind.CPU ? "scaleCpu" : "scaleMemory", aim.percent()));
+      scaling.aims().forEach(aim ->
+          entry.number(aim.kind() == ScalingTarget.Kind.CPU ? "scaleCpu" : "scaleMemory", aim.percent()));
       if (status.hasLastChange()) {
         entry.text("scaleChange", ScalingText.change(status.getLastChange()))
             .time("scaleChanged", status.getLastChange().getAt());

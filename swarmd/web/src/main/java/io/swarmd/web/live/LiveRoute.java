@@ -3,8 +3,8 @@ package io.swarmd.web.live;
 import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
-import io.swarmd.web.access.Visit;
-import io.swarmd.web.access.Visits;
+import io.swarmd.web.access.WebCaller;
+import io.swarmd.web.access.WebStreams;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +18,7 @@ import java.util.zip.GZIPOutputStream;
  * Sends the state of the swarm to a browser as server-sent events: first everything, or what a reconnecting browser missed, then
  * all changes.
  */
-public record LiveRoute(LiveSwarm swarm, Visits visits) {
+public record LiveRoute(LiveSwarm swarm, WebStreams visits) {
 
   /** After this time without changes an empty event is sent, as browsers take a silent connection for a broken one. */
   private static final long HEARTBEAT_MILLIS = 10_000;
@@ -35,9 +35,9 @@ public record LiveRoute(LiveSwarm swarm, Visits visits) {
     return new Reply.Stream("text/event-stream", packed ? Map.of("Content-Encoding", GZIP) : Map.of(), (out, client) -> {
       OutputStream events = packed ? new GZIPOutputStream(out, BUFFER, true) : out;
       AtomicBoolean gone = new AtomicBoolean();
-      Optional<Visits.OpenStream> opened = visits.open(call);
+      Optional<WebStreams.OpenStream> opened = visits.open(call);
       if (opened.isPresent()) {
-        try (Visits.OpenStream stream = opened.get()) {
+        try (WebStreams.OpenStream stream = opened.get()) {
           client.onGone(() -> {
             gone.set(true);
             stream.context().cancel(null);
@@ -59,8 +59,8 @@ public record LiveRoute(LiveSwarm swarm, Visits visits) {
   }
 
   /** Sends events until the stream must end. Returns false at once if there are too many. */
-  private boolean follow(Visits.OpenStream stream, String after, OutputStream events) throws IOException {
-    Visit visit = stream.visit();
+  private boolean follow(WebStreams.OpenStream stream, String after, OutputStream events) throws IOException {
+    WebCaller visit = stream.visit();
     Optional<LiveUpdates> updates = swarm.join(visit);
     if (updates.isEmpty()) {
       return false;

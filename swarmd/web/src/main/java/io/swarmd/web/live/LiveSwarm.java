@@ -21,7 +21,7 @@ import io.swarmd.api.v1.User;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.model.access.Rights;
-import io.swarmd.web.access.Visit;
+import io.swarmd.web.access.WebCaller;
 import io.swarmd.web.entry.Entry;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,7 +53,7 @@ public final class LiveSwarm implements AutoCloseable {
      * Users who only look share a stand-in, whose rights no policy changes. Others share nothing: the next policy may give one of
      * them more, and the manager applies it before this server has heard of it.
      */
-    static Reader of(Visit visit) {
+    static Reader of(WebCaller visit) {
       Rights rights = visit.rights();
       return new Reader(rights.seesAll() && !rights.admin() && rights.teams().isEmpty()
           ? User.newBuilder().setWay(User.Way.VIEWER_LISTENER).build() : visit.user().toBuilder().clearAddress().build(),
@@ -93,7 +93,7 @@ public final class LiveSwarm implements AutoCloseable {
   }
 
   /** Adds a browser, until {@link #leave}; empty when there are too many. */
-  synchronized Optional<LiveUpdates> join(Visit visit) {
+  synchronized Optional<LiveUpdates> join(WebCaller visit) {
     Reader reader = Reader.of(visit);
     unused().stream().filter(other -> running.get(other).watcher.context.isCancelled()).forEach(this::end);
     if (!running.containsKey(reader) && running.size() >= MAX_WATCHES) {
@@ -117,7 +117,7 @@ public final class LiveSwarm implements AutoCloseable {
     return running.entrySet().stream().filter(one -> one.getValue().viewers == 0).map(Map.Entry::getKey).toList();
   }
 
-  synchronized void leave(Visit visit) {
+  synchronized void leave(WebCaller visit) {
     Reader reader = Reader.of(visit);
     Running watch = running.get(reader);
     viewers--;
@@ -139,16 +139,16 @@ public final class LiveSwarm implements AutoCloseable {
   }
 
   /** Returns the past tasks of a service as JSON, by task id, the newest first. */
-  public List<Map.Entry<String, String>> past(Visit visit, String serviceId) {
+  public List<Map.Entry<String, String>> past(WebCaller visit, String serviceId) {
     return read(visit, state -> state.history().ofService(serviceId));
   }
 
   /** Returns the addresses of all tasks of a service or on a network: by task, then by network. */
-  public Map<String, Map<String, String>> addresses(Visit visit, String serviceOrNetworkId) {
+  public Map<String, Map<String, String>> addresses(WebCaller visit, String serviceOrNetworkId) {
     return read(visit, state -> state.history().addresses(serviceOrNetworkId));
   }
 
-  private <R> R read(Visit visit, Function<LiveState, R> reading) {
+  private <R> R read(WebCaller visit, Function<LiveState, R> reading) {
     Optional<Running> now;
     synchronized (this) {
       now = Optional.ofNullable(running.get(Reader.of(visit)));

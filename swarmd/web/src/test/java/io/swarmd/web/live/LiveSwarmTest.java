@@ -8,7 +8,7 @@ import io.swarmd.api.v1.User;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.model.access.Policy;
-import io.swarmd.web.access.Visit;
+import io.swarmd.web.access.WebCaller;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -25,8 +25,8 @@ class LiveSwarmTest {
     swarm.close();
   }
 
-  private static Visit visit(String name, AccessPolicy.Builder policy) {
-    return new Visit(User.newBuilder().setWay(User.Way.OIDC).setName(name).build(),
+  private static WebCaller visit(String name, AccessPolicy.Builder policy) {
+    return new WebCaller(User.newBuilder().setWay(User.Way.OIDC).setName(name).build(),
         Optional.of(new Policy(policy.setOidc(OidcProvider.getDefaultInstance()).build())));
   }
 

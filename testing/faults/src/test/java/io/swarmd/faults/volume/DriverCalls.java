@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Follows the calls to storage drivers, and finds those that endanger a volume. Not thread-safe. */
+/** Follows the calls to CSI plugins, and finds those that endanger a volume. Not thread-safe. */
 final class DriverCalls {
 
   private record Place(String volume, String node) implements Comparable<Place> {

@@ -15,10 +15,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A worker on a machine of its own, whose tasks are processes, with a storage driver beside it. Not thread-safe. */
+/** A worker on a machine of its own, whose tasks are processes, with a CSI plugin beside it. Not thread-safe. */
 public final class StorageNode {
 
-  /** The name of its storage driver. */
+  /** The name of its CSI plugin. */
   public static final String DRIVER = "folders";
 
   private final String name;

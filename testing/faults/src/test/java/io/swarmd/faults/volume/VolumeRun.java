@@ -231,7 +231,7 @@ public final class VolumeRun implements AutoCloseable {
     return left;
   }
 
-  /** Removes all volumes, and waits until the storage driver has none. */
+  /** Removes all volumes, and waits until the CSI plugin has none. */
   public void removeVolumes() {
     volumes().forEach(volume -> control("remove " + volume.getId(), control ->
         control.removeVolume(RemoveVolumeRequest.newBuilder().setVolumeId(volume.getId()).build())));

@@ -116,7 +116,7 @@ record VolumeUser(String service, String volume, int replicas, boolean writes, P
   /**
    * What is wrong with the lines that were written.
    *
-   * @param content the folder that the storage driver has for the volume
+   * @param content the folder that the CSI plugin has for the volume
    */
   List<String> violations(Path content) throws IOException {
     List<String> acknowledged = lines(acknowledged());

@@ -1,2 +1,2 @@
-/** Nodes with a storage driver, services that use its volumes, and what must hold of both. */
+/** Nodes with a CSI plugin, services that use its volumes, and what must hold of both. */
 package io.swarmd.faults.volume;

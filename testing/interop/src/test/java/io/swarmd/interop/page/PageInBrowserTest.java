@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The live page in a real browser. Screenshots are written to {@code target/page}. */
+/** The web UI in a real browser. Screenshots are written to {@code target/page}. */
 @Timeout(400)
 class PageInBrowserTest {
 

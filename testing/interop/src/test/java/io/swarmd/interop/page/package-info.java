@@ -1,2 +1,2 @@
-/** The live page in a real browser. */
+/** The web UI in a real browser. */
 package io.swarmd.interop.page;

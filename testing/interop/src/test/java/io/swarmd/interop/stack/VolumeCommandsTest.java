@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Cluster volumes from their creation to their removal, with the docker command and a storage driver. */
+/** Cluster volumes from their creation to their removal, with the docker command and a CSI plugin. */
 @Needs({"root", "ip", "nsenter", "unshare", "mount", "docker"})
 @Timeout(300)
 class VolumeCommandsTest {

@@ -9,7 +9,7 @@ import io.swarmd.agent.exec.DeviceFiles;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.model.container.NodeDevices;
 import io.swarmd.model.container.NodeDevices.Gpu;
-import io.swarmd.model.container.SettingNeed;
+import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.model.engine.EngineApi;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,7 +80,7 @@ public final class EngineDevices {
         DeviceFiles.ofNvidiaDriver(dev.getParent()).stream()).distinct().toList();
     List<Gpu> gpus = gpus(cdi.orElse(List.of()), ofGpus, !podman.isEmpty());
     // An Engine's own label is for GPUs that are not found here. The Engine then chooses them itself.
-    String said = node.getEngine().getLabelsOrDefault(SettingNeed.GPUS, Integer.toString(gpus.size()));
+    String said = node.getEngine().getLabelsOrDefault(NodeRequirement.GPUS, Integer.toString(gpus.size()));
     found = new NodeDevices(Optional.of(files).filter(_ -> isSure), cdi, isOff,
         said.equals(Integer.toString(gpus.size())) ? gpus : List.of());
     NodeDescription.Builder described = node.toBuilder();

@@ -9,7 +9,7 @@ import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Platform;
 import io.swarmd.api.PluginDescription;
 import io.swarmd.api.Resources;
-import io.swarmd.model.container.SettingNeed;
+import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.model.engine.EngineApi;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ public final class EngineDescription {
   private static NodeDescription describe(Engine engine, Info info) {
     NodeDescription.Builder node = of(info, plugins(engine)).toBuilder();
     engine.api().ifPresent(api -> node.getEngineBuilder().putLabels(EngineApi.LABEL, api.toString()));
-    node.getEngineBuilder().putLabels(SettingNeed.RUNTIMES,
+    node.getEngineBuilder().putLabels(NodeRequirement.RUNTIMES,
         info.getRuntimes() == null ? "" : String.join(",", new TreeSet<>(info.getRuntimes().keySet())));
     return node.build();
   }

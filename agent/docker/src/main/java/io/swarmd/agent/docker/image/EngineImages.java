@@ -3,8 +3,8 @@ package io.swarmd.agent.docker.image;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineRefusal;
+import io.swarmd.images.Blob;
 import io.swarmd.images.Manifest;
-import io.swarmd.images.Part;
 import io.swarmd.images.SavedImages;
 import io.swarmd.model.image.ImageName;
 import java.io.IOException;
@@ -55,7 +55,7 @@ final class EngineImages {
   Optional<JsonNode> find(String reference) {
     String digest = reference.substring(reference.indexOf('@') + 1);
     Optional<JsonNode> named = inspect(LIKE_AN_ID.matcher(reference).matches() ? reference + ":latest" : reference);
-    if (named.isPresent() || !Part.isDigest(digest)) {
+    if (named.isPresent() || !Blob.isDigest(digest)) {
       return named;
     }
     return inspect(digest).or(() -> saved.id(digest).flatMap(this::remembered)).or(() -> all()
@@ -73,7 +73,7 @@ final class EngineImages {
   /** The image with this manifest, under whatever name. Engines take the digest of the manifest or of the settings as its id. */
   Optional<String> idOf(Manifest manifest) {
     return Stream.of(saved.id(manifest.digest()), Optional.of(manifest.settings()), Optional.of(manifest.digest()))
-        .flatMap(Optional::stream).filter(Part::isDigest).flatMap(id -> inspect(id).stream()).map(EngineImages::id).findFirst();
+        .flatMap(Optional::stream).filter(Blob::isDigest).flatMap(id -> inspect(id).stream()).map(EngineImages::id).findFirst();
   }
 
   /** All images, in the short form of the Engine's list. */

@@ -11,7 +11,7 @@ import io.swarmd.api.v1.FindImageResponse;
 import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.images.LoopbackRegistry;
 import io.swarmd.images.Manifest;
-import io.swarmd.images.ReceivedParts;
+import io.swarmd.images.ReceivedBlobs;
 import io.swarmd.images.SavedImages;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ public final class ImageExchange implements AutoCloseable {
   private final Engine engine;
   private final EngineImages images;
   private final LocalNames names;
-  private final ReceivedParts received;
+  private final ReceivedBlobs received;
   private final ReadPermits permits = new ReadPermits();
   private final ScheduledExecutorService sweeper =
       Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("image-sweep").factory());
@@ -56,7 +56,7 @@ public final class ImageExchange implements AutoCloseable {
     this.images = new EngineImages(engine, new SavedImages(
         directory.resolve("saved"), id -> engine.open("/images/" + id + "/get").getBody(), InstantSource.system()));
     this.names = new LocalNames(images);
-    this.received = new ReceivedParts(directory.resolve("received"), InstantSource.system());
+    this.received = new ReceivedBlobs(directory.resolve("received"), InstantSource.system());
     sweeper.scheduleWithFixedDelay(this::sweep, SWEEP.toSeconds(), SWEEP.toSeconds(), TimeUnit.SECONDS);
   }
 
@@ -112,7 +112,7 @@ public final class ImageExchange implements AutoCloseable {
   }
 
   public OfferedImages offered() {
-    return new EngineOffer(images, received, permits);
+    return new ImageRequestHandler(images, received, permits);
   }
 
   Engine engine() {
@@ -123,7 +123,7 @@ public final class ImageExchange implements AutoCloseable {
     return images;
   }
 
-  ReceivedParts received() {
+  ReceivedBlobs received() {
     return received;
   }
 

@@ -7,9 +7,9 @@ import io.swarmd.api.v1.FindImageResponse;
 import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.ImageSource;
 import io.swarmd.api.v1.ReadImageRequest;
+import io.swarmd.images.BlobSources;
 import io.swarmd.images.LoopbackRegistry;
 import io.swarmd.images.Manifest;
-import io.swarmd.images.PartSources;
 import io.swarmd.images.ReceivedImage;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -23,7 +23,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 
 /** Gets one image from other nodes. The Engine pulls it from this node's own registry, which reads what the Engine lacks. */
-public final class ImageTransfer implements PartSources {
+public final class ImageTransfer implements BlobSources {
 
   /** The Engine gives up a layer after some failures, though the right bytes are here by then. */
   private static final int ATTEMPTS = 3;
@@ -92,7 +92,7 @@ public final class ImageTransfer implements PartSources {
 
   private String pull() {
     LoopbackRegistry registry = exchange.registry();
-    ReceivedImage coming = exchange.received().receive(manifest, this, new EngineParts(exchange.images()));
+    ReceivedImage coming = exchange.received().receive(manifest, this, new EngineBlobs(exchange.images()));
     EngineImages.PassingName passing = new EngineImages.PassingName(registry.address(), manifest.digest());
     try (LoopbackRegistry.Login login = registry.admit(coming)) {
       AuthConfig own = new AuthConfig().withRegistryAddress(registry.address())

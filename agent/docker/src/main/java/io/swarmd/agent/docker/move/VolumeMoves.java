@@ -3,7 +3,7 @@ package io.swarmd.agent.docker.move;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.move.EngineVolumes.Volume;
 import io.swarmd.agent.move.OfferedVolumes;
-import io.swarmd.agent.move.OtherNodesVolumes;
+import io.swarmd.agent.move.RemoteVolumes;
 import io.swarmd.api.v1.SlotVolume;
 import io.swarmd.api.v1.VolumeBegin;
 import io.swarmd.api.v1.VolumeCall;
@@ -51,7 +51,7 @@ public final class VolumeMoves implements AutoCloseable {
   private final Map<Object, String> sending = new HashMap<>();
   private final Map<String, Future<?>> deletions = new HashMap<>();
   private volatile Optional<VolumeRecords> records = Optional.empty();
-  private volatile Optional<OtherNodesVolumes> others = Optional.empty();
+  private volatile Optional<RemoteVolumes> others = Optional.empty();
 
   public VolumeMoves(Engine engine) {
     this(engine, KEPT);
@@ -72,7 +72,7 @@ public final class VolumeMoves implements AutoCloseable {
     }
   }
 
-  public void setOthers(OtherNodesVolumes given) {
+  public void setOthers(RemoteVolumes given) {
     others = Optional.of(given);
   }
 
@@ -95,7 +95,7 @@ public final class VolumeMoves implements AutoCloseable {
     return records.orElseThrow(() -> new IllegalStateException("the Engine of this node is on another machine"));
   }
 
-  OtherNodesVolumes others() {
+  RemoteVolumes others() {
     return others.orElseThrow(() -> new IllegalStateException("this node knows no manager"));
   }
 

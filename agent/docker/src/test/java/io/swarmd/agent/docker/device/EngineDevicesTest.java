@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.model.container.NodeDevices;
 import io.swarmd.model.container.NodeDevices.Gpu;
-import io.swarmd.model.container.SettingNeed;
+import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.model.engine.EngineApi;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -68,7 +68,7 @@ class EngineDevicesTest {
     assertThat(found("1.51", "{'CDISpecDirs':['/x']}", "").gpus()).containsExactly(new Gpu("0", "/dev/nvidia0"));
     assertThat(found("1.51", "{'CDISpecDirs':['/x'],'DiscoveredDevices':[{'Source':'cdi','ID':'nvidia.com/gpu=0'}]}", "").gpus())
         .containsExactly(new Gpu("0", "nvidia.com/gpu=0"));
-    node.getEngineBuilder().putLabels(SettingNeed.GPUS, "4");
+    node.getEngineBuilder().putLabels(NodeRequirement.GPUS, "4");
     assertThat(found("1.41", "{}", "").gpus()).as("the Engine's own label says otherwise").isEmpty();
   }
 

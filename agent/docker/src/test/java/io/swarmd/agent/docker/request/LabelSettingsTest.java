@@ -109,7 +109,7 @@ class LabelSettingsTest {
     Task.Builder plain = task("id", spec -> spec.addMounts(bind("/data")));
     for (ContainerSetting<?> setting : ContainerSetting.all()) {
       String value = List.of("true", "1", "all", "host", "none", "z", "/dev/a", "a=1", "weight=1", "c 1:3 r").stream()
-          .filter(text -> setting.fault(text).isEmpty()).findFirst().orElseThrow();
+          .filter(text -> setting.validate(text).isEmpty()).findFirst().orElseThrow();
       Task.Builder labelled = plain.clone();
       labelled.getServiceAnnotationsBuilder().putLabels(setting.label(), value);
       assertThat(sent(labelled)).as(setting + "=" + value).isNotEqualTo(sent(plain));

@@ -1,0 +1,46 @@
+package io.swarmd.agent.docker.image;
+
+import io.swarmd.images.Blob;
+import io.swarmd.images.ReceivedImage;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Finds layers of an image in others that the Engine has. An Engine asks for a layer that it has if it got that from a registry,
+ * where compressed layers have other digests.
+ */
+final class EngineBlobs implements ReceivedImage.OwnParts {
+
+  /** Having the Engine save an image costs more than sending less than this. */
+  private static final long WORTH_BYTES = 1 << 20;
+
+  private final EngineImages images;
+  private Optional<Map<String, String>> imagesByLayer = Optional.empty();
+
+  EngineBlobs(EngineImages images) {
+    this.images = images;
+  }
+
+  @Override
+  public Optional<InputStream> open(Blob part, long offset) throws IOException {
+    if (part.size() < WORTH_BYTES) {
+      return Optional.empty();
+    }
+    String id = layers().get(part.digest());
+    return id == null ? Optional.empty() : images.saved().get(id).open(part.digest(), offset);
+  }
+
+  /** The ids of images by the digests of their layers, as they were when this was asked first. */
+  private synchronized Map<String, String> layers() {
+    if (imagesByLayer.isEmpty()) {
+      Map<String, String> found = new HashMap<>();
+      images.all().map(EngineImages::id).forEach(id -> images.inspect(id).ifPresent(
+          image -> image.path("RootFS").path("Layers").forEach(layer -> found.put(layer.asText(), id))));
+      imagesByLayer = Optional.of(found);
+    }
+    return imagesByLayer.get();
+  }
+}

@@ -1,0 +1,154 @@
+package io.swarmd.agent.docker.image;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import io.swarmd.agent.image.OfferedImages;
+import io.swarmd.api.v1.DescribeImageRequest;
+import io.swarmd.api.v1.ImageCall;
+import io.swarmd.api.v1.ImageDescription;
+import io.swarmd.api.v1.NodeImages;
+import io.swarmd.api.v1.ReadImageRequest;
+import io.swarmd.api.v1.StoredImage;
+import io.swarmd.images.Blob;
+import io.swarmd.images.Manifest;
+import io.swarmd.images.ReceivedBlobs;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Answers managers that ask about the images of this node's Engine. */
+final class ImageRequestHandler implements OfferedImages {
+
+  private static final int BUFFER = 1 << 17;
+  /** Longer than the leader takes to answer this node. */
+  private static final Duration BEGINS_WITHIN = Duration.ofSeconds(30);
+
+  private final EngineImages images;
+  private final ReceivedBlobs received;
+  private final ReadPermits permits;
+
+  ImageRequestHandler(EngineImages images, ReceivedBlobs received, ReadPermits permits) {
+    this.images = images;
+    this.received = received;
+    this.permits = permits;
+  }
+
+  @Override
+  public void answer(ImageCall call, OutputStream answer) throws IOException {
+    switch (call.getCallCase()) {
+      case DESCRIBE -> answer.write(describe(call.getDescribe()).toByteArray());
+      case READ -> {
+        if (permits.require(call.getRead()).getStillReceives()) {
+          awaitBeginning(call.getRead().getImageDigest());
+        }
+        try (InputStream part = open(call.getRead())) {
+          byte[] buffer = new byte[BUFFER];
+          for (int taken = part.read(buffer); taken >= 0; taken = part.read(buffer)) {
+            answer.write(buffer, 0, taken);
+          }
+        }
+      }
+      case LIST -> answer.write(list().toByteArray());
+      case REMOVE -> answer.write(remove(call.getRemove().getIdsList()).toByteArray());
+      case PERMIT -> {
+        if (!call.getPermit().getStillReceives() && received.image(call.getPermit().getImageDigest()).isEmpty()) {
+          require(call.getPermit().getImageDigest());
+        }
+        permits.add(call.getPermit());
+      }
+      case CALL_NOT_SET -> throw new IllegalStateException("this node does not know this call about images: upgrade its swarmd");
+    }
+  }
+
+  /** Nodes that ask the leader together hear of their sources together, so a reader may be here before this node has begun. */
+  private void awaitBeginning(String digest) throws IOException {
+    if (received.image(digest).isEmpty() && images.find(digest).isEmpty()) {
+      received.await(digest, BEGINS_WITHIN);
+    }
+  }
+
+  /** An image without an id if it is not here, or not complete. */
+  private ImageDescription describe(DescribeImageRequest request) throws IOException {
+    Optional<JsonNode> found = images.find(request.getReference()).filter(images::isComplete);
+    if (found.isEmpty()) {
+      return ImageDescription.getDefaultInstance();
+    }
+    JsonNode image = found.get();
+    ImageDescription.Builder described = ImageDescription.newBuilder().setReference(request.getReference())
+        .setId(EngineImages.id(image)).setOs(image.path("Os").asText()).setArchitecture(image.path("Architecture").asText())
+        .setVariant(image.path("Variant").asText()).addAllRegistryNames(images.registryNames(image))
+        .setFromRegistry(images.isFromRegistry(request.getReference(), image)).addAllNames(EngineImages.names(image))
+        .addAllArchitectures(images.architectures(image))
+        .setCreatedSeconds(Math.max(0, EngineImages.created(image).getEpochSecond()));
+    if (request.getBrief()) {
+      images.digests(image).stream().sorted().findFirst()
+          .or(() -> images.saved().known(EngineImages.id(image)).map(Manifest::digest)).ifPresent(described::setDigest);
+      return described.build();
+    }
+    Manifest manifest = images.saved().manifest(EngineImages.id(image));
+    return described.setDigest(manifest.digest()).setMediaType(manifest.mediaType())
+        .setManifest(ByteString.copyFromUtf8(manifest.text())).setSize(size(manifest, image)).build();
+  }
+
+  private static long size(Manifest manifest, JsonNode image) {
+    return manifest.isIndex() ? image.path("Size").asLong() : manifest.parts().stream().mapToLong(Blob::size).sum();
+  }
+
+  /** Parts that came from another node are handed on before the Engine has the image. */
+  private InputStream open(ReadImageRequest wanted) throws IOException {
+    if (!Blob.isDigest(wanted.getImageDigest()) || wanted.getOffset() < 0) {
+      throw new IllegalArgumentException("no image has the digest \"" + wanted.getImageDigest() + "\"");
+    }
+    var passing = received.image(wanted.getImageDigest());
+    if (passing.isPresent()) {
+      Optional<InputStream> part = passing.get().open(wanted.getDigest(), wanted.getOffset());
+      if (part.isPresent()) {
+        return part.get();
+      }
+    }
+    String id = require(wanted.getImageDigest());
+    if (wanted.getDigest().equals(wanted.getImageDigest())) {
+      byte[] manifest = ByteString.copyFromUtf8(images.saved().manifest(id).text()).toByteArray();
+      int offset = (int) Math.min(manifest.length, wanted.getOffset());
+      return new ByteArrayInputStream(manifest, offset, manifest.length - offset);
+    }
+    return images.saved().get(id).open(wanted.getDigest(), wanted.getOffset()).orElseThrow(
+        () -> new IllegalArgumentException("image " + wanted.getImageDigest() + " has no part " + wanted.getDigest()));
+  }
+
+  /** The id of an image with this manifest. */
+  private String require(String digest) {
+    return images.find(digest).map(EngineImages::id).orElseThrow(
+        () -> new IllegalStateException("image " + digest + " is no longer on this node"));
+  }
+
+  private NodeImages list() {
+    Set<String> used = images.used();
+    NodeImages.Builder list = NodeImages.newBuilder();
+    images.all().forEach(image -> list.addImages(stored(image).setInUse(used.contains(EngineImages.id(image)))));
+    return list.build();
+  }
+
+  private StoredImage.Builder stored(JsonNode image) {
+    Set<String> digests = images.digests(image);
+    images.saved().known(EngineImages.id(image)).map(Manifest::digest).ifPresent(digests::add);
+    return StoredImage.newBuilder().setId(EngineImages.id(image)).addAllNames(EngineImages.names(image))
+        .setSize(image.path("Size").asLong()).setCreatedSeconds(Math.max(0, image.path("Created").asLong()))
+        .addAllDigests(digests.stream().sorted().toList());
+  }
+
+  private NodeImages remove(List<String> ids) {
+    NodeImages.Builder gone = NodeImages.newBuilder();
+    images.all().filter(image -> ids.contains(EngineImages.id(image))).toList().forEach(image -> {
+      if (images.remove(EngineImages.id(image))) {
+        gone.addImages(stored(image));
+      }
+    });
+    return gone.build();
+  }
+}

@@ -1,0 +1,240 @@
+package io.swarmd.images;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A part of an image that comes from another node. It can be read while it comes. Its last byte is held back until the digest of
+ * the whole was checked, so that nobody gets a complete part that is wrong.
+ */
+final class BlobFile {
+
+  private static final Logger log = LoggerFactory.getLogger(BlobFile.class);
+  private static final int BUFFER = 1 << 18;
+
+  private final Blob part;
+  private final Path path;
+  private final InstantSource clock;
+  private MessageDigest digest = Blob.newDigest();
+  private long written;
+  /** Counts how often the part began anew because it was wrong. */
+  private int attempt;
+  /** Whether something was digested and not written, as the disk is full. */
+  private boolean isDamaged;
+  private boolean coming;
+  private boolean complete;
+  private Optional<IOException> failure = Optional.empty();
+  private Instant used;
+
+  BlobFile(Blob part, Path path, InstantSource clock) {
+    this.part = part;
+    this.path = path;
+    this.clock = clock;
+    this.used = clock.instant();
+  }
+
+  /** Fetches the rest of the part, unless it is being fetched already. */
+  synchronized void fetch(BlobSources sources) {
+    used = clock.instant();
+    if (!coming && !complete) {
+      coming = true;
+      failure = Optional.empty();
+      Thread.ofVirtual().name("image-part").start(() -> run(sources));
+    }
+  }
+
+  private void run(BlobSources sources) {
+    Optional<IOException> why = Optional.empty();
+    try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      while (!isComplete()) {
+        BlobSources.Source source = sources.current();
+        Optional<String> fault = readFrom(source, file);
+        fault.ifPresent(reason -> {
+          log.info("another source is used for {}: {}", part.digest(), reason);
+          sources.failed(source, reason);
+        });
+      }
+    } catch (IOException failed) {
+      why = Optional.of(failed);
+    } catch (RuntimeException failed) {
+      why = Optional.of(new IOException(failed.getMessage(), failed));
+    }
+    // Before readers notice, so that the reason is known once the Engine complains.
+    why.ifPresent(sources::gaveUp);
+    synchronized (this) {
+      if (isDamaged) {
+        beginAnew();
+      }
+      coming = false;
+      failure = why;
+      notifyAll();
+    }
+  }
+
+  synchronized boolean isComplete() {
+    return complete;
+  }
+
+  private synchronized long length() {
+    return written;
+  }
+
+  /** Returns what the source did wrong; a failure to write is thrown. */
+  private Optional<String> readFrom(BlobSources.Source source, FileChannel file) throws IOException {
+    byte[] buffer = new byte[BUFFER];
+    try (InputStream input = source.read(part.digest(), length())) {
+      while (length() < part.size()) {
+        int taken = input.read(buffer, 0, (int) Math.min(buffer.length, part.size() - length()));
+        if (taken < 0) {
+          return Optional.of("it ended after " + length() + " of " + part.size() + " bytes");
+        }
+        write(file, ByteBuffer.wrap(buffer, 0, taken));
+      }
+    } catch (UnwrittenException full) {
+      throw new IOException(
+          "parts of images cannot be written to " + path.getParent() + ": " + full.getCause().getMessage(), full);
+    } catch (IOException | RuntimeException broken) {
+      return Optional.of(broken.getMessage() == null ? broken.toString() : broken.getMessage());
+    }
+    return check();
+  }
+
+  /** Tells a full disk of this node from a failure of the source. */
+  private static final class UnwrittenException extends IOException {
+
+    UnwrittenException(IOException cause) {
+      super(cause);
+    }
+  }
+
+  private void write(FileChannel file, ByteBuffer bytes) throws IOException {
+    int length = bytes.remaining();
+    digest.update(bytes.duplicate());
+    try {
+      long position = length();
+      while (bytes.hasRemaining()) {
+        position += file.write(bytes, position);
+      }
+    } catch (IOException full) {
+      isDamaged = true;
+      throw new UnwrittenException(full);
+    }
+    synchronized (this) {
+      written += length;
+      used = clock.instant();
+      notifyAll();
+    }
+  }
+
+  private synchronized Optional<String> check() {
+    if (Blob.digest(digest).equals(part.digest())) {
+      complete = true;
+      notifyAll();
+      return Optional.empty();
+    }
+    beginAnew();
+    return Optional.of("it sent wrong bytes");
+  }
+
+  private synchronized void beginAnew() {
+    digest = Blob.newDigest();
+    isDamaged = false;
+    written = 0;
+    attempt++;
+    notifyAll();
+  }
+
+  /** Opens the part at an offset; the stream waits for bytes that are yet to come. The caller closes it. */
+  InputStream open(long offset) throws IOException {
+    synchronized (this) {
+      // The reader or the fetching thread creates the file, whichever is first. CREATE works only with WRITE.
+      return new Follower(FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.READ),
+          offset, attempt);
+    }
+  }
+
+  private final class Follower extends InputStream {
+
+    private final FileChannel file;
+    private final int ofAttempt;
+    private long position;
+
+    Follower(FileChannel file, long position, int ofAttempt) {
+      this.file = file;
+      this.position = position;
+      this.ofAttempt = ofAttempt;
+    }
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+      if (length == 0) {
+        return 0;
+      }
+      long readable = awaitMore();
+      if (readable == 0) {
+        return -1;
+      }
+      int taken = file.read(ByteBuffer.wrap(target, offset, (int) Math.min(length, readable)), position);
+      position += taken;
+      return taken;
+    }
+
+    /** The number of bytes that can be read now; 0 at the end. */
+    private long awaitMore() throws IOException {
+      synchronized (BlobFile.this) {
+        used = clock.instant();
+        while (true) {
+          if (attempt != ofAttempt) {
+            throw new IOException("part " + part.digest() + " came wrong and begins anew");
+          }
+          long end = complete ? part.size() : Math.min(written, part.size() - 1);
+          if (position < end || complete) {
+            return Math.max(0, end - position);
+          }
+          if (!coming) {
+            throw new IOException(failure.map(Throwable::getMessage).orElse("part " + part.digest() + " does not come"),
+                failure.orElse(null));
+          }
+          try {
+            BlobFile.this.wait();
+          } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException();
+          }
+        }
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      file.close();
+    }
+  }
+
+  /** Deletes the file if nobody has used it since. Readers that have it open are not disturbed. */
+  synchronized boolean deleteUnused(Instant since) throws IOException {
+    if (coming || used.isAfter(since)) {
+      return false;
+    }
+    Files.deleteIfExists(path);
+    return true;
+  }
+}

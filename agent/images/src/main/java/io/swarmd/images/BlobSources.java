@@ -1,0 +1,28 @@
+package io.swarmd.images;
+
+import java.io.IOException;
+import java.io.InputStream;
+
+/** The nodes from which one image can be read, one after the other. Thread-safe. */
+public interface BlobSources {
+
+  /** A node that has the image. */
+  interface Source {
+
+    /** Opens a part at an offset; the stream ends early when the node fails. The caller closes it. */
+    InputStream read(String digest, long offset) throws IOException;
+  }
+
+  /**
+   * The node to read from now; may block until there is one.
+   *
+   * @throws IOException with the reason if there is none
+   */
+  Source current() throws IOException;
+
+  /** Reports that a node failed or sent something wrong. Another one is used from then on. */
+  void failed(Source source, String reason);
+
+  /** Reports that a part does not come at all, as there is no source left or no room on this node's disk. */
+  void gaveUp(IOException reason);
+}

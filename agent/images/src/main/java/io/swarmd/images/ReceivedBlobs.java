@@ -1,0 +1,101 @@
+package io.swarmd.images;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Parts of images that came from other nodes. They are kept for a while, so that this node can hand them on before its own Engine
+ * has unpacked them. Thread-safe.
+ */
+public final class ReceivedBlobs {
+
+  private static final Logger log = LoggerFactory.getLogger(ReceivedBlobs.class);
+
+  private final Path directory;
+  private final InstantSource clock;
+  private final Map<String, BlobFile> files = new ConcurrentHashMap<>();
+  private final Map<String, ReceivedImage> images = new ConcurrentHashMap<>();
+
+  /**
+   * @param directory for files; whatever an earlier process left there is deleted
+   * @throws IOException if the directory cannot be written
+   */
+  public ReceivedBlobs(Path directory, InstantSource clock) throws IOException {
+    this.directory = directory;
+    this.clock = clock;
+    Files.createDirectories(directory);
+    try (Stream<Path> left = Files.list(directory)) {
+      for (Path file : left.toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  /** Begins to receive an image. No part comes before it is read. */
+  public ReceivedImage receive(Manifest manifest, BlobSources sources, ReceivedImage.OwnParts own) {
+    ReceivedImage image = new ReceivedImage(manifest, this, sources, own);
+    synchronized (this) {
+      images.put(manifest.digest(), image);
+      notifyAll();
+    }
+    return image;
+  }
+
+  /** Blocks until this node begins to receive an image, or the limit is over. */
+  public synchronized void await(String digest, Duration limit) throws InterruptedIOException {
+    long end = System.nanoTime() + limit.toNanos();
+    try {
+      for (long left = limit.toNanos(); left > 0 && !images.containsKey(digest); left = end - System.nanoTime()) {
+        TimeUnit.NANOSECONDS.timedWait(this, left);
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException();
+    }
+  }
+
+  /** An image that comes now or came lately, by the digest of its manifest. */
+  public Optional<ReceivedImage> image(String digest) {
+    return Optional.ofNullable(images.get(digest));
+  }
+
+  /** Finding the file and marking it as used are one step, so that {@link #sweep} cannot delete it in between. */
+  BlobFile fetch(Blob part, BlobSources sources) {
+    return files.compute(part.digest(), (digest, known) -> {
+      BlobFile file = known == null ? new BlobFile(part, directory.resolve(Blob.hex(digest)), clock) : known;
+      file.fetch(sources);
+      return file;
+    });
+  }
+
+  boolean isHere(Blob part) {
+    BlobFile file = files.get(part.digest());
+    return file != null && file.isComplete();
+  }
+
+  /** Deletes files that nobody has read for a while. */
+  public void sweep() {
+    Instant since = clock.instant().minus(SavedImages.KEPT);
+    files.keySet().forEach(digest -> files.computeIfPresent(digest, (_, file) -> {
+      try {
+        return file.deleteUnused(since) ? null : file;
+      } catch (IOException failure) {
+        log.warn("a part of an image cannot be deleted: {}", failure.getMessage());
+        return file;
+      }
+    }));
+    images.values().removeIf(image -> image.isUnused(files::containsKey));
+  }
+}

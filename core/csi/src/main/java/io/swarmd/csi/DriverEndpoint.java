@@ -1,0 +1,26 @@
+package io.swarmd.csi;
+
+import java.nio.file.Path;
+
+/**
+ * Where a CSI plugin listens, and where it mounts volumes.
+ *
+ * @param name as users type it
+ * @param staging parent of the folders in which volumes are staged
+ * @param published parent of the folders that tasks use
+ */
+public record DriverEndpoint(String name, Path socket, SharedFolder staging, SharedFolder published) {
+
+  /**
+   * A folder that the driver and this node both see.
+   *
+   * @param driver its path for the driver, which may have a file system of its own
+   * @param node its path for all others
+   */
+  public record SharedFolder(Path driver, Path node) {
+
+    SharedFolder resolve(String name) {
+      return new SharedFolder(driver.resolve(name), node.resolve(name));
+    }
+  }
+}

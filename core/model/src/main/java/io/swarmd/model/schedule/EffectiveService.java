@@ -1,0 +1,114 @@
+package io.swarmd.model.schedule;
+
+import io.swarmd.api.Annotations;
+import io.swarmd.api.GlobalJob;
+import io.swarmd.api.JobStatus;
+import io.swarmd.api.Placement;
+import io.swarmd.api.ReplicatedJob;
+import io.swarmd.api.ReplicatedService;
+import io.swarmd.api.RestartPolicy.RestartCondition;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Version;
+import io.swarmd.api.v1.ScheduledRuns;
+import io.swarmd.model.restart.RestartRule;
+import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.service.ServiceOption;
+import io.swarmd.model.startorder.StartOrder;
+
+/**
+ * What a service asks of its tasks at present. That differs from its spec while it is stopped, and if it runs by a schedule: then
+ * it is a job that does what its last run began with (orchestration sheet, section 21). Pure.
+ */
+public final class EffectiveService {
+
+  /** No node has this id. */
+  private static final String NOWHERE = "node.id==none";
+  /** No task is of this iteration, so all that there are leave. */
+  private static final Version NO_RUN = Version.newBuilder().setIndex(-1).build();
+
+  private EffectiveService() {}
+
+  /** Never store the result: it is for decisions about tasks. Of such a result it is the same again. */
+  public static Service of(Service service) {
+    boolean scheduled = isScheduled(service);
+    if (isStopped(service.getSpec()) || scheduled && !service.getScheduledRuns().hasRun()) {
+      return resting(service);
+    }
+    ScheduledRuns runs = service.getScheduledRuns();
+    return scheduled ? service.toBuilder().setSpec(runs.getRun()).setSpecVersion(runs.getRunVersion()).build() : service;
+  }
+
+  public static boolean isStopped(ServiceSpec spec) {
+    return ServiceOption.STOPPED.isOn(spec);
+  }
+
+  /**
+   * Whether the service runs by its schedule alone, and managers start it. The labels of swarm-cronjob count only once the
+   * service has a record of runs, which it does not get while some manager ignores these labels.
+   */
+  public static boolean isScheduled(Service service) {
+    Annotations labels = service.getSpec().getAnnotations();
+    return Schedule.isOfHelper(labels) ? service.hasScheduledRuns() && !service.getScheduledRuns().getLeftToHelper()
+        : Schedule.isSet(labels) && !service.getScheduledRuns().getLeftToHelper();
+  }
+
+  /** Gives a service with the labels of swarm-cronjob an empty record of runs, so that no task starts before its time. */
+  public static Service.Builder withRuns(Service.Builder service) {
+    return Schedule.isOfHelper(service.getSpec().getAnnotations()) && !service.hasScheduledRuns()
+        ? service.setScheduledRuns(ScheduledRuns.getDefaultInstance()) : service;
+  }
+
+  private static Service resting(Service service) {
+    ServiceSpec.Builder spec = service.getSpec().toBuilder();
+    boolean job = ServiceMode.of(service).job() || isScheduled(service);
+    switch (ServiceMode.of(service)) {
+      case REPLICATED, REPLICATED_JOB -> {
+        if (job) {
+          spec.setReplicatedJob(ReplicatedJob.getDefaultInstance());
+        } else {
+          spec.setReplicated(ReplicatedService.getDefaultInstance());
+        }
+      }
+      case GLOBAL, GLOBAL_JOB -> {
+        spec.getTaskBuilder().setPlacement(Placement.newBuilder().addConstraints(NOWHERE));
+        if (job) {
+          spec.setGlobalJob(GlobalJob.getDefaultInstance());
+        }
+      }
+      case UNSET -> { }
+    }
+    Service.Builder resting = service.toBuilder().setSpec(spec);
+    if (job) {
+      resting.setJobStatus(service.getJobStatus().toBuilder().setJobIteration(NO_RUN));
+    }
+    return resting.build();
+  }
+
+  private static JobStatus.Builder next(JobStatus last) {
+    return last.toBuilder().setJobIteration(Version.newBuilder().setIndex(last.getJobIteration().getIndex() + 1));
+  }
+
+  /**
+   * Begins a run of what the service asks for now. Tasks of a service that is no job end, too, and are replaced only if its
+   * restart policy says {@code on-failure}.
+   */
+  public static Service.Builder begin(Service service, Schedule schedule) {
+    ServiceSpec.Builder run = service.getSpec().toBuilder();
+    switch (ServiceMode.of(service)) {
+      case REPLICATED -> {
+        long tasks = schedule.replicas().orElse(service.getSpec().getReplicated().getReplicas());
+        run.setReplicatedJob(ReplicatedJob.newBuilder().setMaxConcurrent(tasks).setTotalCompletions(tasks));
+      }
+      case GLOBAL -> run.setGlobalJob(GlobalJob.getDefaultInstance());
+      case REPLICATED_JOB, GLOBAL_JOB, UNSET -> { }
+    }
+    if (!ServiceMode.of(service).job() && RestartRule.of(run.getTask()).condition() == RestartCondition.ANY) {
+      run.getTaskBuilder().getRestartBuilder().setCondition(RestartCondition.NONE);
+    }
+    Service.Builder begun = service.toBuilder().setJobStatus(next(service.getJobStatus()))
+        .setWaitsForOthers(!StartOrder.of(service.getSpec().getAnnotations()).isEmpty());
+    begun.getScheduledRunsBuilder().setRun(run).setRunVersion(service.getSpecVersion());
+    return begun;
+  }
+}

@@ -1,0 +1,51 @@
+package io.swarmd.model.service;
+
+import io.swarmd.api.ServiceSpec;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Labels that say how managers run a service, not what it is. A change of these alone makes no version and leaves the previous
+ * spec, and a rollback leaves them as they are. Otherwise a rollback after a promotion would only take back the label. Pure.
+ */
+public final class UnversionedLabels {
+
+  /** Each with the labels below it, such as {@code swarmd.scale.max}. */
+  private static final List<String> NAMES = List.of("swarmd.stopped", "swarmd.scale", "swarmd.canary", "swarmd.promote",
+      "swarmd.update", "swarmd.keep-old", "swarmd.sticky");
+
+  private UnversionedLabels() {}
+
+  public static boolean isOne(String label) {
+    return NAMES.stream().anyMatch(name ->
+        label.startsWith(name) && (label.length() == name.length() || label.charAt(name.length()) == '.'));
+  }
+
+  /** Returns the spec with the steering labels of another one in place of its own. */
+  public static ServiceSpec as(ServiceSpec other, ServiceSpec spec) {
+    Map<String, String> wanted = of(other);
+    Map<String, String> own = of(spec);
+    if (wanted.equals(own)) {
+      return spec;
+    }
+    ServiceSpec.Builder changed = spec.toBuilder();
+    own.keySet().forEach(changed.getAnnotationsBuilder()::removeLabels);
+    changed.getAnnotationsBuilder().putAllLabels(wanted);
+    return changed.build();
+  }
+
+  public static ServiceSpec without(ServiceSpec spec) {
+    return as(ServiceSpec.getDefaultInstance(), spec);
+  }
+
+  private static Map<String, String> of(ServiceSpec spec) {
+    Map<String, String> labels = new TreeMap<>();
+    spec.getAnnotations().getLabelsMap().forEach((name, value) -> {
+      if (isOne(name)) {
+        labels.put(name, value);
+      }
+    });
+    return labels;
+  }
+}

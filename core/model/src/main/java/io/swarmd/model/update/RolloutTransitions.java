@@ -1,0 +1,155 @@
+package io.swarmd.model.update;
+
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.api.v1.Rollout;
+import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.rollout.SlotVersions;
+import io.swarmd.model.schedule.EffectiveService;
+import java.util.Optional;
+
+/**
+ * Begins and ends the trials of services with canaries or blue-green (orchestration sheet, 23.3 and 23.5). Each method takes the
+ * change as it is for other services, and adds what differs. Pure.
+ */
+public final class RolloutTransitions {
+
+  private RolloutTransitions() {}
+
+  /** The spec as it is stored: the label that promotes is an order, which must not promote later versions too. */
+  public static ServiceSpec stored(ServiceSpec spec) {
+    if (!spec.getAnnotations().containsLabels(RolloutPolicy.PROMOTE)) {
+      return spec;
+    }
+    return spec.toBuilder().setAnnotations(spec.getAnnotations().toBuilder().removeLabels(RolloutPolicy.PROMOTE)).build();
+  }
+
+  /** Whether the service has rollouts. */
+  static boolean concerns(Service service) {
+    return SlotVersions.differ(service) || RolloutPolicy.of(service.getSpec()).isPresent();
+  }
+
+  /** @param changed the service with its new spec */
+  static Service.Builder asked(Service before, Service.Builder changed, boolean promotes) {
+    boolean tried = before.getRollout().hasTrial();
+    Optional<RolloutPolicy> policy = RolloutPolicy.of(changed.getSpec());
+    if (policy.isEmpty() || RolloutPolicy.runsToItsEnd(before.getSpec())) {
+      return ended(tried ? withPrevious(changed, atPrevious(before)) : changed);
+    }
+    boolean replaces = SpecChange.replacesTasks(before, changed.build());
+    if (!tried && !replaces) {
+      if (before.hasPreviousSpec()) {
+        withPrevious(changed, atPrevious(before));
+      } else {
+        changed.clearPreviousSpec().clearPreviousSpecVersion();
+      }
+      return policy.get().blueGreen() ? changed : ended(changed);
+    }
+    Service promoted = tried || hasFailed(before) ? atPrevious(before) : before;
+    withPrevious(changed, promoted);
+    if (!SpecChange.replacesTasks(promoted, changed.build())) {
+      return ended(changed);
+    }
+    if (replaces || policy.get().blueGreen() != hasNextSet(before.getRollout())) {
+      begin(changed, policy.get());
+    } else {
+      goOn(before, changed, policy.get());
+    }
+    return promotes ? askedToPromote(changed, policy.get()) : changed;
+  }
+
+  /** A version whose update is paused must not reach more slots because the next one is tried. */
+  private static boolean hasFailed(Service service) {
+    return service.getUpdateStatus().getState() == UpdateState.PAUSED && service.hasPreviousSpec()
+        && !RolloutPolicy.runsToItsEnd(service.getPreviousSpec());
+  }
+
+  private static Service atPrevious(Service service) {
+    return service.toBuilder().setSpec(service.getPreviousSpec()).setSpecVersion(service.getPreviousSpecVersion()).build();
+  }
+
+  private static Service.Builder withPrevious(Service.Builder changed, Service previous) {
+    return changed.setPreviousSpec(previous.getSpec()).setPreviousSpecVersion(previous.getSpecVersion());
+  }
+
+  private static boolean hasNextSet(Rollout rollout) {
+    return rollout.getNextSet() != 0;
+  }
+
+  private static void begin(Service.Builder changed, RolloutPolicy policy) {
+    Rollout.Builder rollout = changed.getRolloutBuilder().clearKept().clearNextSet();
+    Rollout.Trial.Builder trial = Rollout.Trial.newBuilder().setVersion(changed.getSpecVersion().getIndex());
+    if (policy.blueGreen()) {
+      rollout.setLastSet(rollout.getLastSet() + 1).setNextSet(rollout.getLastSet());
+    } else {
+      // The canaries of an earlier trial stay, so that no further slots run what is not promoted.
+      trial.addAllCanarySlots(rollout.getTrial().getCanarySlotsList()).addAllCanaryNodes(rollout.getTrial().getCanaryNodesList());
+    }
+    rollout.setTrial(trial);
+  }
+
+  /** Clients that wait for the change end with the status, so it stays unless other tasks have to start. */
+  private static void goOn(Service before, Service.Builder changed, RolloutPolicy policy) {
+    if (!RolloutPolicy.of(before.getSpec()).flatMap(RolloutPolicy::canaries).equals(policy.canaries())) {
+      changed.getRolloutBuilder().getTrialBuilder().clearSlots();
+    } else if (before.hasUpdateStatus() && !EffectiveService.isStopped(before.getSpec())) {
+      changed.setUpdateStatus(before.getUpdateStatus());
+    }
+  }
+
+  private static Service.Builder askedToPromote(Service.Builder changed, RolloutPolicy policy) {
+    if (!policy.blueGreen()) {
+      return promoted(changed, policy);
+    }
+    changed.getRolloutBuilder().getTrialBuilder().setPromote(true).clearFailure();
+    return updating(changed);
+  }
+
+  /** Ends the trial. The other slots are updated next, or the next set gets the traffic. */
+  public static Service.Builder promoted(Service.Builder service, RolloutPolicy policy) {
+    Rollout before = service.getRollout();
+    ended(service);
+    if (hasNextSet(before)) {
+      service.getRolloutBuilder().setServingSet(before.getNextSet());
+      if (policy.keepOld().isPositive()) {
+        service.getRolloutBuilder().getKeptBuilder().setSet(before.getServingSet());
+      }
+    }
+    return updating(service);
+  }
+
+  private static Service.Builder updating(Service.Builder service) {
+    if (service.hasUpdateStatus() && service.getUpdateStatus().getState() != UpdateState.ROLLBACK_STARTED) {
+      service.getUpdateStatusBuilder().setState(UpdateState.UPDATING).setMessage("update in progress");
+    }
+    return service;
+  }
+
+  /** @param back the service with its previous spec as its spec */
+  public static Service.Builder rolledBack(Service before, Service.Builder back) {
+    Rollout rollout = before.getRollout();
+    if (rollout.hasTrial()) {
+      return ended(back).clearPreviousSpec().clearPreviousSpecVersion();
+    }
+    if (rollout.hasKept()) {
+      back.getRolloutBuilder().setServingSet(rollout.getKept().getSet()).getKeptBuilder().setSet(rollout.getServingSet());
+      return back.hasPreviousSpec() ? back : ended(back);
+    }
+    RolloutPolicy.of(back.getSpec()).filter(RolloutPolicy::blueGreen)
+        .filter(policy -> back.hasPreviousSpec() && !RolloutPolicy.runsToItsEnd(before.getSpec()))
+        .filter(policy -> SpecChange.replacesTasks(before, back.build())).ifPresent(policy -> {
+          begin(back, policy);
+          askedToPromote(back, policy);
+        });
+    return back;
+  }
+
+  /** Only the serving set stays, and all its slots get the spec. */
+  public static Service.Builder ended(Service.Builder service) {
+    if (service.hasRollout()) {
+      service.getRolloutBuilder().clearTrial().clearNextSet().clearKept();
+    }
+    return service;
+  }
+}

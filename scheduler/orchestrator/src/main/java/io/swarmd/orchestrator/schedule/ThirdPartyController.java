@@ -1,0 +1,57 @@
+package io.swarmd.orchestrator.schedule;
+
+import io.swarmd.api.Service;
+import io.swarmd.store.Change;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Tracks a program such as swarm-cronjob, whose labels managers follow unless the program itself runs as a service. Only {@link
+ * #isChangedBy} may be called from another thread than the loop's.
+ */
+public final class ThirdPartyController {
+
+  private final Predicate<Service> runsHelper;
+  private final Predicate<Service> hasLabels;
+  /** Ids of services. */
+  private final Set<String> helpers = new HashSet<>();
+  private final Set<String> labelled = new TreeSet<>();
+
+  public ThirdPartyController(Predicate<Service> runsHelper, Predicate<Service> hasLabels) {
+    this.runsHelper = runsHelper;
+    this.hasLabels = hasLabels;
+  }
+
+  public boolean runs() {
+    return !helpers.isEmpty();
+  }
+
+  /** Whether the change is one of the helper, or of a service with its labels. */
+  public boolean isChangedBy(Change<?> change) {
+    return change.wasOrIs(Service.class, hasLabels) || change.wasOrIs(Service.class, runsHelper);
+  }
+
+  /** Notes the change of a service. Returns the ids of the labelled services if the helper came or went with it. */
+  public List<String> take(Change<?> change) {
+    boolean ran = runs();
+    note(helpers, runsHelper, change);
+    note(labelled, hasLabels, change);
+    return ran == runs() ? List.of() : List.copyOf(labelled);
+  }
+
+  private static void note(Set<String> ids, Predicate<Service> belongs, Change<?> change) {
+    if (!(change instanceof Change.Deleted<?>) && belongs.test((Service) change.object())) {
+      ids.add(change.id());
+    } else {
+      ids.remove(change.id());
+    }
+  }
+
+  public void clear() {
+    helpers.clear();
+    labelled.clear();
+  }
+}

@@ -1,0 +1,60 @@
+package io.swarmd.orchestrator.startorder;
+
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.model.drift.TaskDrift;
+import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.startorder.StartOrder;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.task.TaskTime;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.model.update.SpecChange;
+import io.swarmd.store.Index;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.Unit;
+import java.time.Instant;
+import java.util.List;
+
+/** Restarts services that ask for it when one that they depend on was updated (orchestration sheet, 20.4). Pure. */
+public final class DependentRestarts {
+
+  private DependentRestarts() {}
+
+  /**
+   * The writes that restart them. They belong into the unit that ends the update, so that each update is followed once.
+   *
+   * @param updated the service, with the start of its update
+   */
+  public static List<Unit.Write> restart(Service updated, StoreView view) {
+    String name = updated.getSpec().getAnnotations().getName();
+    Instant start = WireTime.instant(updated.getUpdateStatus().getStartedAt());
+    return view.find(Index.SERVICE_BY_START_ORDER, Index.nameKey(name)).stream()
+        .filter(service -> follows(service, name) && isOlder(service, start, view))
+        .<Unit.Write>map(service -> new Unit.Update<>(Table.SERVICE, restarted(service))).toList();
+  }
+
+  private static boolean follows(Service service, String name) {
+    return !ServiceMode.of(service).job() && StartOrder.of(service.getSpec().getAnnotations()).stream()
+        .anyMatch(other -> other.restart() && other.name(service.getSpec().getAnnotations()).equalsIgnoreCase(name));
+  }
+
+  /** Whether tasks that will not be replaced anyway have run since before the update. */
+  private static boolean isOlder(Service service, Instant start, StoreView view) {
+    TaskDrift drift = new TaskDrift(service, id -> view.get(Table.NODE, id));
+    return !service.getWaitsForOthers() && view.find(Index.TASK_BY_SERVICE, service.getId()).stream().anyMatch(task ->
+        isUp(task) && TaskTime.made(task).isBefore(start) && !drift.dirty(task));
+  }
+
+  private static boolean isUp(Task task) {
+    return TaskStates.wanted(task) && TaskStates.observed(task) >= TaskState.STARTING_VALUE && !TaskStates.terminal(task);
+  }
+
+  private static Service restarted(Service service) {
+    ServiceSpec.Builder spec = service.getSpec().toBuilder();
+    spec.getTaskBuilder().setForceUpdate(spec.getTask().getForceUpdate() + 1);
+    return SpecChange.byManagers(service, spec.build());
+  }
+}

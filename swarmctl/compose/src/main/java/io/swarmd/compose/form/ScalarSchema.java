@@ -1,0 +1,161 @@
+package io.swarmd.compose.form;
+
+import io.swarmd.compose.problem.Attribute;
+import io.swarmd.compose.problem.Place;
+import io.swarmd.compose.yaml.Value;
+import io.swarmd.compose.yaml.Value.Date;
+import io.swarmd.compose.yaml.Value.Scalar;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/** A single value. Numbers and booleans may be text, as variables are. */
+final class ScalarSchema extends Schema {
+
+  /** @see IllegalArgumentException for what is wrong, as a sentence that the attribute begins */
+  private interface Reader {
+    Object read(Object content, Place place, Attribute at);
+  }
+
+  private static final Pattern WHOLE = Pattern.compile("[-+]?\\d{1,18}");
+  private static final List<String> TRUE = List.of("true", "y", "yes", "on");
+  private static final List<String> FALSE = List.of("false", "n", "no", "off");
+
+  /** Empty text says no more than nothing, as it comes of variables that are not set. */
+  static final Schema TEXT = new ScalarSchema((content, _, _) -> {
+    if (content instanceof String text) {
+      return text;
+    }
+    throw new IllegalArgumentException("must be a string: write \"" + Value.text(content) + "\" in quotes");
+  }).unsetBy("");
+
+  static final Schema TEXT_OR_NUMBER = new ScalarSchema((content, _, _) -> {
+    if (content instanceof Boolean) {
+      throw new IllegalArgumentException("must be a string or a number: write \"" + content + "\" in quotes");
+    }
+    return Value.text(content);
+  });
+
+  /** Of a label or an option: any value, and nothing is empty text. */
+  static final Schema ANY = new ScalarSchema((content, _, _) -> Value.text(content), "");
+
+  /** Of a variable: any value, and nothing means the value that the caller has. */
+  static final Schema VARIABLE = new ScalarSchema((content, _, _) -> Value.text(content), (String) null);
+
+  static final ScalarSchema BOOLEAN = new ScalarSchema(ScalarSchema::bool);
+
+  /** Where false is the same as nothing. */
+  static final Schema FLAG = BOOLEAN.unsetBy(false);
+
+  static final ScalarSchema INTEGER = new ScalarSchema((content, _, _) -> {
+    if (content instanceof Long || content instanceof String text && WHOLE.matcher(text).matches()) {
+      return Long.valueOf(content.toString());
+    }
+    throw new IllegalArgumentException("must be a whole number, not \"" + Value.text(content) + "\"");
+  });
+
+  /** Where 0 is the same as nothing. */
+  static final Schema AMOUNT = INTEGER.unsetBy(0L);
+
+  static final Schema DECIMAL = new ScalarSchema((content, _, _) -> {
+    try {
+      if (content instanceof Number || content instanceof String) {
+        return Double.valueOf(content.toString());
+      }
+    } catch (NumberFormatException failure) {
+      // It is said below.
+    }
+    throw new IllegalArgumentException("must be a number, not \"" + Value.text(content) + "\"");
+  }).unsetBy(0.0);
+
+  static final Schema SIZE = new ScalarSchema((content, _, _) -> ByteSize.parse(Value.text(content))).unsetBy(new ByteSize(0));
+
+  static final ScalarSchema DURATION = new ScalarSchema((content, _, _) -> Timespan.parse(Value.text(content)));
+
+  /** Where no time is the same as nothing. */
+  static final Schema DELAY = DURATION.unsetBy(new Timespan(Duration.ZERO));
+
+  /** Text is octal; a number is what YAML makes of it, so that 0440 and "0440" are the same, and 440 is 0670. */
+  static final Schema MODE = new ScalarSchema((content, _, _) ->
+      content instanceof Long bits ? new FileMode(bits.intValue()) : FileMode.parse(Value.text(content)));
+
+  private final Reader reader;
+  /** What an attribute without a value gets; empty if it is dropped. */
+  private final List<Scalar> forNothing;
+  private final Object unset;
+
+  private ScalarSchema(Reader reader, List<Scalar> forNothing, Object unset) {
+    this.reader = reader;
+    this.forNothing = forNothing;
+    this.unset = unset;
+  }
+
+  private ScalarSchema(Reader reader) {
+    this(reader, List.of(), null);
+  }
+
+  private ScalarSchema(Reader reader, String forNothing) {
+    this(reader, List.of(new Scalar(forNothing, null)), null);
+  }
+
+  /** @param content says no more than an attribute that is not there, once all files are merged */
+  private ScalarSchema unsetBy(Object content) {
+    return new ScalarSchema(reader, forNothing, content);
+  }
+
+  static Schema oneOf(String... values) {
+    return new ScalarSchema((content, _, _) -> {
+      String text = Value.text(content);
+      if (!List.of(values).contains(text)) {
+        throw new IllegalArgumentException("must be " + String.join(", ", List.of(values).subList(0, values.length - 1)) + " or "
+            + values[values.length - 1] + ", not \"" + text + "\"");
+      }
+      return text;
+    });
+  }
+
+  private static Object bool(Object content, Place place, Attribute at) {
+    if (content instanceof Boolean) {
+      return content;
+    }
+    String text = Value.text(content).toLowerCase(Locale.ROOT);
+    boolean isTrue = TRUE.contains(text);
+    if (!isTrue && !FALSE.contains(text)) {
+      throw new IllegalArgumentException("must be true or false, not \"" + content + "\"");
+    }
+    if (!text.equals("true") && !text.equals("false")) {
+      at.warn(place, "is \"" + content + "\", which is text in YAML: write " + isTrue);
+    }
+    return isTrue;
+  }
+
+  @Override
+  protected Value nothing(Place place) {
+    return forNothing.isEmpty() ? null : new Scalar(forNothing.getFirst().content(), place);
+  }
+
+  @Override
+  protected Value complete(Value merged, Attribute at) {
+    return unset != null && merged instanceof Scalar(Object content, Place _) && unset.equals(content) ? null : merged;
+  }
+
+  @Override
+  protected Value read(Value written, Attribute at) {
+    if (!(written instanceof Scalar(Object content, Place place))) {
+      at.error(written.place(), "must be a single value, not a list or a mapping");
+      return null;
+    }
+    if (content instanceof Date) {
+      at.error(place, "is a date in YAML: write \"" + content + "\" in quotes");
+      return null;
+    }
+    try {
+      return new Scalar(reader.read(content, place, at), place);
+    } catch (IllegalArgumentException failure) {
+      at.error(place, !"".equals(content) ? failure.getMessage()
+          : "is empty. If it has a variable, set that, or write a default as ${NAME:-value}");
+      return null;
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.swarmd.compose.form;
+
+import io.swarmd.compose.problem.Attribute;
+import io.swarmd.compose.problem.Place;
+import io.swarmd.compose.yaml.Value;
+import io.swarmd.compose.yaml.Value.Replacement;
+import io.swarmd.compose.yaml.Value.Reset;
+import io.swarmd.compose.yaml.Value.Scalar;
+
+/** What an attribute takes. Values are brought into long form file by file, merged, and completed once all files are in. */
+public abstract class Schema {
+
+  /** The long form of what a file says. Null means nothing, also after an error. */
+  public final Value normalize(Value written, Attribute at) {
+    return switch (written) {
+      case null -> null;
+      case Reset reset -> reset;
+      case Replacement(Value by) -> {
+        Value value = normalize(by, at);
+        yield value == null || value instanceof Reset ? new Reset(by.place()) : new Replacement(value);
+      }
+      case Scalar(Object content, Place place) when content == null -> nothing(place);
+      default -> read(written, at);
+    };
+  }
+
+  /** What later files say, over what earlier ones do; both in long form, or null. */
+  public final Value merged(Value earlier, Value later) {
+    return switch (later) {
+      case null -> earlier;
+      case Reset _, Replacement _ -> later;
+      default -> switch (earlier) {
+        case null -> later;
+        case Reset _ -> later;
+        case Replacement(Value by) -> merge(by, later);
+        default -> merge(earlier, later);
+      };
+    };
+  }
+
+  /** With defaults, and without {@code !reset} and {@code !override}. Reports what is missing or does not fit together. */
+  public final Value completed(Value merged, Attribute at) {
+    return switch (merged) {
+      case null -> null;
+      case Reset _ -> null;
+      case Replacement(Value by) -> complete(by, at);
+      default -> complete(merged, at);
+    };
+  }
+
+  /** What an attribute without a value means: by default nothing, so that it changes nothing. */
+  protected Value nothing(Place place) {
+    return null;
+  }
+
+  protected abstract Value read(Value written, Attribute at);
+
+  protected Value merge(Value earlier, Value later) {
+    return later;
+  }
+
+  protected Value complete(Value merged, Attribute at) {
+    return merged;
+  }
+}

@@ -1,0 +1,81 @@
+package io.swarmd.controlapi.access;
+
+import io.swarmd.model.access.Rights;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Who may call a gRPC method at all (teams sheet, 2.1). A method that is not listed is for admins. One that is listed for others
+ * must itself give them only what they may see: by {@code Calls}, or by {@code VisibleObjects}.
+ */
+public enum RequiredRole {
+
+  /** Also users whom the policy does not know. */
+  ANYBODY("everybody", rights -> true),
+  ANY_ROLE("users whom the access policy names", Rights::isKnown),
+  VIEWER("viewers", Rights::seesAll),
+  MEMBER("members of teams", rights -> !rights.teams().isEmpty()),
+  OPERATOR("operators", Rights::operator),
+  ADMIN("admins", rights -> false);
+
+  /** Each line has a role, a service, and methods of it. */
+  private static final Map<String, RequiredRole> METHODS = parse("""
+      ANYBODY docker.swarmkit.v1.Health Check
+      ANY_ROLE docker.swarmkit.v1.Control GetNode ListNodes GetCluster ListClusters GetTask ListTasks
+      ANY_ROLE docker.swarmkit.v1.Control GetService ListServices ListServiceStatuses GetNetwork ListNetworks
+      ANY_ROLE docker.swarmkit.v1.Control GetSecret ListSecrets GetConfig ListConfigs GetVolume ListVolumes
+      ANY_ROLE docker.swarmkit.v1.Control GetResource ListResources GetExtension
+      MEMBER docker.swarmkit.v1.Control CreateService UpdateService RemoveService RemoveTask CreateNetwork RemoveNetwork
+      MEMBER docker.swarmkit.v1.Control CreateSecret UpdateSecret RemoveSecret CreateConfig UpdateConfig RemoveConfig
+      MEMBER docker.swarmkit.v1.Control CreateVolume UpdateVolume RemoveVolume UpdateResource
+      OPERATOR docker.swarmkit.v1.Control UpdateNode RemoveNode
+      ANY_ROLE docker.swarmkit.v1.Watch Watch
+      ANY_ROLE swarmd.v1.Replica ReadObjects
+      MEMBER docker.swarmkit.v1.Logs SubscribeLogs
+      ANY_ROLE swarmd.v1.TaskConnections FindTask
+      MEMBER swarmd.v1.TaskConnections Connect
+      ANY_ROLE swarmd.v1.Waiting ExplainTasks AdviseOnService
+      VIEWER swarmd.v1.Waiting PreviewDrain
+      ANY_ROLE swarmd.v1.Capacity ListNodeCapacities
+      ANY_ROLE swarmd.v1.Usage ListUsage
+      MEMBER swarmd.v1.Audit ReadAudit
+      ANYBODY swarmd.v1.Access GetRights
+      MEMBER swarmd.v1.Access TestDeployment
+      """);
+
+  private final String people;
+  @SuppressWarnings("ImmutableEnumChecker") // all are pure
+  private final Predicate<Rights> test;
+
+  RequiredRole(String people, Predicate<Rights> test) {
+    this.people = people;
+    this.test = test;
+  }
+
+  /** @param method its full name, such as {@code docker.swarmkit.v1.Control/GetNode} */
+  public static RequiredRole of(String method) {
+    return METHODS.getOrDefault(method, ADMIN);
+  }
+
+  /** The full names of the methods that are not for admins alone. */
+  public static Set<String> listed() {
+    return METHODS.keySet();
+  }
+
+  public boolean isHeldBy(Rights rights) {
+    return rights.admin() || test.test(rights);
+  }
+
+  String people() {
+    return people;
+  }
+
+  private static Map<String, RequiredRole> parse(String table) {
+    return table.lines().map(line -> List.of(line.split(" "))).flatMap(words -> words.stream().skip(2)
+            .map(method -> Map.entry(words.get(1) + "/" + method, valueOf(words.getFirst()))))
+        .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+  }
+}

@@ -1,0 +1,30 @@
+package io.swarmd.swarmd.flags;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Where container engines listen if nobody changed that. */
+final class DefaultEngineAddress {
+
+  static final String DOCKER = "unix:///var/run/docker.sock";
+  static final String PODMAN = "unix:///run/podman/podman.sock";
+
+  private DefaultEngineAddress() {}
+
+  /**
+   * The address of Docker, or that of Podman on a machine that has only Podman; empty if neither is there.
+   *
+   * @param root of the machine's files
+   * @param isDockerReplaced whether this node itself listens at Docker's address
+   */
+  static Optional<String> find(Path root, boolean isDockerReplaced) {
+    return Stream.of(DOCKER, PODMAN).filter(address -> isThere(root, address))
+        .filter(address -> !(isDockerReplaced && address.equals(DOCKER))).findFirst();
+  }
+
+  private static boolean isThere(Path root, String address) {
+    return Files.exists(root.resolve(address.substring("unix:///".length())));
+  }
+}

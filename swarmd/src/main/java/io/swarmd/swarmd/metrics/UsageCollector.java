@@ -1,0 +1,120 @@
+package io.swarmd.swarmd.metrics;
+
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.swarmd.agent.usage.MeasuredTask;
+import io.swarmd.api.Task;
+import io.swarmd.api.v1.TaskCounters;
+import io.swarmd.model.service.Stack;
+import io.swarmd.model.task.TaskName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * What the node's tasks use, read at each scrape. Names and labels are cAdvisor's, so that its dashboards work (dispatch sheet,
+ * 14.1).
+ *
+ * @param limit how long a scrape waits for the agent; after that it has all other metrics
+ * @param directory the node's state directory
+ */
+record UsageCollector(Supplier<CompletableFuture<List<MeasuredTask>>> agent, Duration limit, Supplier<Instant> clock,
+    Path directory) implements MultiCollector {
+
+  /** Well within the 10 s that Prometheus waits. */
+  static final Duration LIMIT = Duration.ofSeconds(3);
+
+  private static final double NANOS_PER_SECOND = 1e9;
+  private static final String LABEL = "container_label_com_docker_";
+
+  private record Row(Labels labels, MeasuredTask measured) {}
+
+  @Override
+  public MetricSnapshots collect() {
+    List<Row> rows = agent.get().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).exceptionally(silent -> List.of()).join()
+        .stream().map(task -> new Row(labels(task), task)).toList();
+    long now = clock.get().getEpochSecond();
+    return MetricSnapshots.of(
+        counter("container_cpu_usage_seconds", rows, Labels.of("cpu", "total"),
+            figure(TaskCounters::hasCpuNanos, counters -> counters.getCpuNanos() / NANOS_PER_SECOND)),
+        gauge("container_memory_usage_bytes", rows,
+            figure(TaskCounters::hasMemoryWithCacheBytes, TaskCounters::getMemoryWithCacheBytes)),
+        gauge("container_memory_working_set_bytes", rows, figure(TaskCounters::hasMemoryBytes, TaskCounters::getMemoryBytes)),
+        gauge("container_spec_memory_limit_bytes", rows,
+            task -> Optional.of(task.task().getSpec().getResources().getLimits().getMemoryBytes())),
+        counter("container_network_receive_bytes", rows, Labels.EMPTY,
+            figure(TaskCounters::hasReceivedBytes, TaskCounters::getReceivedBytes)),
+        counter("container_network_transmit_bytes", rows, Labels.EMPTY,
+            figure(TaskCounters::hasSentBytes, TaskCounters::getSentBytes)),
+        counter("container_fs_reads_bytes", rows, Labels.EMPTY,
+            figure(TaskCounters::hasDiskReadBytes, TaskCounters::getDiskReadBytes)),
+        counter("container_fs_writes_bytes", rows, Labels.EMPTY,
+            figure(TaskCounters::hasDiskWrittenBytes, TaskCounters::getDiskWrittenBytes)),
+        gauge("container_last_seen", rows, task -> Optional.of(now)),
+        gauge("container_start_time_seconds", rows, task -> task.startedAt().map(Instant::getEpochSecond)),
+        freeSpace());
+  }
+
+  /** Dashboards pick containers by {@code id=~"/docker/.*"}, so the id has that form wherever the group really is. */
+  private static Labels labels(MeasuredTask measured) {
+    Task task = measured.task();
+    Labels labels = Labels.of(
+        "id", measured.containerId().isEmpty() ? "/swarmd/" + task.getId() : "/docker/" + measured.containerId(),
+        "name", TaskName.of(task),
+        "image", task.getSpec().getContainer().getImage(),
+        LABEL + "swarm_node_id", task.getNodeId(),
+        LABEL + "swarm_service_id", task.getServiceId(),
+        LABEL + "swarm_service_name", task.getServiceAnnotations().getName(),
+        LABEL + "swarm_task_id", task.getId(),
+        LABEL + "swarm_task_name", TaskName.of(task));
+    String stack = task.getSpec().getContainer()
+        .getLabelsOrDefault(Stack.LABEL, task.getServiceAnnotations().getLabelsOrDefault(Stack.LABEL, ""));
+    return stack.isEmpty() ? labels : labels.add(LABEL + "stack_namespace", stack);
+  }
+
+  private static Function<MeasuredTask, Optional<? extends Number>> figure(
+      Predicate<TaskCounters> present, ToDoubleFunction<TaskCounters> value) {
+    return task -> Optional.of(task.counters()).filter(present).map(value::applyAsDouble);
+  }
+
+  private static CounterSnapshot counter(
+      String name, List<Row> rows, Labels more, Function<MeasuredTask, Optional<? extends Number>> figure) {
+    CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(MetricNames.help(name + "_total"));
+    rows.forEach(row -> figure.apply(row.measured()).ifPresent(value -> counter.dataPoint(
+        CounterDataPointSnapshot.builder().labels(row.labels().merge(more)).value(value.doubleValue()).build())));
+    return counter.build();
+  }
+
+  private static GaugeSnapshot gauge(String name, List<Row> rows, Function<MeasuredTask, Optional<? extends Number>> figure) {
+    GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(MetricNames.help(name));
+    rows.forEach(row -> figure.apply(row.measured()).ifPresent(value -> gauge.dataPoint(
+        GaugeDataPointSnapshot.builder().labels(row.labels()).value(value.doubleValue()).build())));
+    return gauge.build();
+  }
+
+  private GaugeSnapshot freeSpace() {
+    String name = "swarm_node_disk_free_bytes";
+    GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(MetricNames.help(name));
+    try {
+      long free = Files.getFileStore(directory).getUsableSpace();
+      return gauge.dataPoint(GaugeDataPointSnapshot.builder().value((double) free).build()).build();
+    } catch (IOException unseen) {
+      return gauge.build();
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package io.swarmd.web.access;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.User;
+import io.swarmd.model.access.Policy;
+import io.swarmd.model.access.Rights;
+import io.swarmd.model.text.VisibleText;
+import java.util.Optional;
+
+/**
+ * Who makes a request, and under which access policy.
+ *
+ * @param user {@code CallingUser.UNKNOWN} without a policy, so that managers give it nothing once there is one
+ */
+public record WebCaller(User user, Optional<Policy> policy) {
+
+  public Rights rights() {
+    return Rights.of(Optional.of(user), policy);
+  }
+
+  /** The policy in a form that can be compared. */
+  public Optional<AccessPolicy> rules() {
+    return policy.map(Policy::message);
+  }
+
+  /** What the page says about its user. */
+  public ObjectNode json() {
+    Rights rights = rights();
+    ObjectNode json = JsonNodeFactory.instance.objectNode().put("name", VisibleText.message(user.getName()))
+        .put("admin", rights.admin()).put("operator", rights.operator()).put("viewer", rights.viewer())
+        .put("session", user.getWay() == User.Way.OIDC);
+    ArrayNode teams = json.putArray("teams");
+    rights.teams().forEach(team -> teams.add(team.getName()));
+    return json;
+  }
+
+  /** Why a user without a role gets nothing. */
+  String refusal() {
+    return "user " + VisibleText.message(user.getName()) + " has no role in the access policy of this cluster";
+  }
+}

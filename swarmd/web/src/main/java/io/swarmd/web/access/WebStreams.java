@@ -1,0 +1,227 @@
+package io.swarmd.web.access;
+
+import com.google.protobuf.Timestamp;
+import io.grpc.Channel;
+import io.grpc.Context;
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.Object;
+import io.swarmd.api.Resource;
+import io.swarmd.api.Version;
+import io.swarmd.api.WatchMessage;
+import io.swarmd.api.WatchRequest;
+import io.swarmd.api.v1.ReadObjectsPart;
+import io.swarmd.api.v1.ReadObjectsRequest;
+import io.swarmd.api.v1.ReplicaGrpc;
+import io.swarmd.api.v1.User;
+import io.swarmd.dockerapi.cluster.Managers;
+import io.swarmd.dockerapi.http.Call;
+import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.model.access.Policy;
+import io.swarmd.proto.AuditReporter;
+import io.swarmd.proto.CallingUser;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * Knows the access policy and the open streams of browsers, and ends a stream when the policy changes or its user logs out (teams
+ * sheet, 6.3). The policy comes from the manager's own copy, so the page needs no leader. Thread-safe.
+ */
+public final class WebStreams implements AutoCloseable {
+
+  private static final long ANSWER_SECONDS = 10;
+  private static final long RETRY_MILLIS = 300;
+  private static final int ALL_ACTIONS = 7;
+
+  private record Copy(long version, Optional<Policy> policy) {}
+
+  private final Managers own;
+  private final UserSessions sessions = new UserSessions(ticket -> end(stream -> stream.ticket.equals(ticket)));
+  private final Set<OpenStream> streams = ConcurrentHashMap.newKeySet();
+  private volatile Optional<Policy> last = Optional.empty();
+  /** Runs only while there are streams. */
+  private Optional<Context.CancellableContext> watching = Optional.empty();
+  private Timestamp policyCreated = Timestamp.getDefaultInstance();
+  private Optional<Channel> audited = Optional.empty();
+  private AuditReporter audit = AuditReporter.NONE;
+
+  /** @param own clients that name no user */
+  public WebStreams(Managers own) {
+    this.own = own;
+  }
+
+  UserSessions sessions() {
+    return sessions;
+  }
+
+  /**
+   * Reads the policy. If the manager does not answer and none was seen, there is none: calls then name an unknown user, who gets
+   * nothing under a policy.
+   */
+  Optional<Policy> policy() {
+    try {
+      return read().policy;
+    } catch (Failure | StatusRuntimeException unanswered) {
+      if (last.isPresent()) {
+        throw new Failure(503, "the manager here does not answer, so the access policy cannot be read");
+      }
+      return Optional.empty();
+    }
+  }
+
+  private Copy read() {
+    List<ReadObjectsPart> parts = new ArrayList<>();
+    ReplicaGrpc.newBlockingStub(own.channel().get()).withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)
+        .readObjects(ReadObjectsRequest.newBuilder().setWithPolicy(true).build()).forEachRemaining(parts::add);
+    Optional<Resource> stored = parts.stream().flatMap(part -> part.getObjectsList().stream()).filter(Object::hasResource)
+        .findFirst().map(Object::getResource);
+    stored.ifPresent(resource -> endSessionsOfOtherPolicy(resource.getMeta().getCreatedAt()));
+    Optional<Policy> policy = stored.map(Policy::of);
+    last = policy;
+    return new Copy(parts.getFirst().getVersion(), policy);
+  }
+
+  /** A policy with another time of creation was removed meanwhile, and that ends all logins. */
+  private synchronized void endSessionsOfOtherPolicy(Timestamp created) {
+    if (!created.equals(policyCreated)) {
+      policyCreated = created;
+      sessions.endAll();
+    }
+  }
+
+  synchronized AuditReporter audit() {
+    try {
+      Channel channel = own.channel().get();
+      if (!audited.equals(Optional.of(channel))) {
+        audited = Optional.of(channel);
+        audit = AuditReporter.to(channel);
+      }
+      return audit;
+    } catch (Failure noManager) {
+      return AuditReporter.NONE;
+    }
+  }
+
+  /** Returns the visit of the request that this thread serves. */
+  public WebCaller current() {
+    return admitted().orElseThrow(() -> new Failure(503, "the access policy has just changed: try again"));
+  }
+
+  /** Empty if the policy has changed since the filter let the request in, and would not let it in now. */
+  private Optional<WebCaller> admitted() {
+    User user = CallingUser.current().orElse(CallingUser.UNKNOWN);
+    return Optional.of(new WebCaller(user, policy())).filter(visit ->
+        visit.policy().isPresent() ? visit.rights().isKnown() : user.equals(CallingUser.UNKNOWN));
+  }
+
+  /** Registers a stream of the request that this thread serves; empty if its user has just lost access. */
+  public Optional<OpenStream> open(Call call) {
+    try {
+      OpenStream stream = new OpenStream(current(), sessions.ticket(call));
+      add(stream);
+      // A change before the line above has not ended this stream.
+      try {
+        if (current().rules().equals(stream.visit.rules()) && (stream.visit.user().getWay() != User.Way.OIDC
+            || sessions.user(stream.ticket, stream.visit.policy().orElseThrow(), Instant.now()).isPresent())) {
+          return Optional.of(stream);
+        }
+      } catch (Failure changed) {
+        // Closed below.
+      }
+      stream.close();
+      return Optional.empty();
+    } catch (Failure changed) {
+      return Optional.empty();
+    }
+  }
+
+  private synchronized void add(OpenStream stream) {
+    streams.add(stream);
+    if (watching.isEmpty()) {
+      watching = Optional.of(Context.ROOT.withCancellation());
+      Thread.ofVirtual().name("web-policy").start(watching.get().wrap(this::keepWatching));
+    }
+  }
+
+  private synchronized void remove(OpenStream stream) {
+    if (streams.remove(stream) && streams.isEmpty()) {
+      close();
+    }
+  }
+
+  private void end(Predicate<OpenStream> which) {
+    streams.stream().filter(which).forEach(stream -> stream.context.cancel(null));
+  }
+
+  private void keepWatching() {
+    while (!Context.current().isCancelled()) {
+      try (Context.CancellableContext attempt = Context.current().withCancellation()) {
+        attempt.run(this::watch);
+      } catch (Failure | StatusRuntimeException unanswered) {
+        // Streams get nothing from this manager meanwhile.
+      }
+      try {
+        TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+      } catch (InterruptedException interrupted) {
+        return;
+      }
+    }
+  }
+
+  private void watch() {
+    WatchRequest.Builder request = WatchRequest.newBuilder().setResumeFrom(Version.newBuilder().setIndex(endOutdated()));
+    request.addEntriesBuilder().setKind(Policy.ID).setActionValue(ALL_ACTIONS);
+    for (Iterator<WatchMessage> messages = own.watch().watch(request.build()); messages.hasNext(); ) {
+      if (messages.next().getEventsCount() > 0) {
+        endOutdated();
+      }
+    }
+  }
+
+  /** Ends the streams of other policies, and returns the version of the state that was read. */
+  private long endOutdated() {
+    Copy copy = read();
+    end(stream -> !stream.visit.rules().equals(copy.policy.map(Policy::message)));
+    return copy.version;
+  }
+
+  @Override
+  public synchronized void close() {
+    watching.ifPresent(context -> context.cancel(null));
+    watching = Optional.empty();
+  }
+
+  /** A response that lasts. */
+  public final class OpenStream implements AutoCloseable {
+
+    private final WebCaller visit;
+    private final String ticket;
+    private final Context.CancellableContext context = Context.current().withCancellation();
+
+    private OpenStream(WebCaller visit, String ticket) {
+      this.visit = visit;
+      this.ticket = ticket;
+    }
+
+    public WebCaller visit() {
+      return visit;
+    }
+
+    /** Has the user, and is cancelled when the stream must end. */
+    public Context.CancellableContext context() {
+      return context;
+    }
+
+    @Override
+    public void close() {
+      context.cancel(null);
+      remove(this);
+    }
+  }
+}
