@@ -1,4 +1,4 @@
-# Who may do what (docs/teams.md). As root on a manager: swarmctl access apply docs/examples/access.yml
+# Who may do what (docs/operate/teams.md). As root on a manager: swarmctl access apply docs/examples/access.yml
 admins: [erin]
 operators: [dave]                 # drain and label nodes
 viewers: ["*"]                    # everybody who is known sees all stacks, but not their contents

@@ -1,4 +1,4 @@
-# A service that is scaled by its load (docs/scaling.md); testing/bench/scaling deploys it. Its tasks are processes (image host), so
+# A service that is scaled by its load (docs/services/scaling.md); testing/bench/scaling deploys it. Its tasks are processes (image host), so
 # PYTHON and EXAMPLES are paths of the machine. ROUNDS sets how much work a request is.
 version: "3.8"
 

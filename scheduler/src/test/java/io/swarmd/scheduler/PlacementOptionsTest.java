@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The placement options that SwarmKit does not have (docs/labels.md), for single tasks and for many at once. */
+/** The placement options that SwarmKit does not have (docs/reference/labels.md), for single tasks and for many at once. */
 class PlacementOptionsTest {
 
   private final LoopOnState cluster = new LoopOnState(new Scheduler(), service("s", 1), service("o", 1)).start();

@@ -323,7 +323,7 @@ class LoginTest {
   @CsvSource({"Google, GOOGLE", "Microsoft Entra, ENTRA", "Okta, OKTA", "GitLab, GITLAB", "Authentik, AUTHENTIK",
       "Keycloak, STANDARD", "Dex, STANDARD"})
   void theRecipeOfTheManualWorks(String name, Dialect dialect) throws IOException {
-    String section = Files.readString(Checkout.file("docs/login.md")).split("### " + name + "\n", 2)[1];
+    String section = Files.readString(Checkout.file("docs/operate/login.md")).split("### " + name + "\n", 2)[1];
     String recipe = section.split("```(yaml)?\n", 3)[1].replaceFirst("issuer: .*", "issuer: " + provider.issuer())
         .replace("https://gitlab.com", provider.issuer()).replaceFirst("client_id: .*", "client_id: " + FakeProvider.CLIENT_ID);
     String member = dialect == Dialect.GOOGLE ? ALICE : "oidc:shop-devs";

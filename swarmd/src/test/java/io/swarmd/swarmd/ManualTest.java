@@ -20,12 +20,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * docs/swarmd.md describes each flag with the text of {@code --help}; {@code -Dmanual.write=true} updates the page. The page
- * decides in which of its tables a flag is listed.
+ * docs/reference/swarmd.md describes each flag with the text of {@code --help}; {@code -Dmanual.write=true} updates the page.
+ * The page decides in which of its tables a flag is listed.
  */
 class ManualTest {
 
-  private static final Path PAGE = Checkout.file("docs/swarmd.md");
+  private static final Path PAGE = Checkout.file("docs/reference/swarmd.md");
   /** Each command, by the heading above its flags. */
   private static final Map<String, Object> COMMANDS =
       Map.of("# swarmd", new Options(), "## swarmd leave", new LeaveCommand(), "## swarmd dump", new Dump(),
@@ -40,7 +40,7 @@ class ManualTest {
     if (Boolean.getBoolean("manual.write")) {
       Files.write(PAGE, renewed);
     } else {
-      assertThat(page).as("docs/swarmd.md is not what 'swarmd --help' says; renew it, move new flags to where they "
+      assertThat(page).as("docs/reference/swarmd.md is not what 'swarmd --help' says; renew it, move new flags to where they "
           + "belong, and commit it: mvn -q test -pl swarmd -Dtest=ManualTest -Dmanual.write=true").isEqualTo(renewed);
     }
   }

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Reads the log before Ratis does, and lets it start only if the log has everything this manager acknowledged. It repairs what a
  * crash may leave: an incomplete last entry that was never acknowledged, and segments that a purge had not deleted yet.
  * Everything else is damage, because with a log that is shorter unnoticed, a majority could forget acknowledged entries
- * (docs/store.md, "Damage").
+ * (docs/internals/store.md, "Damage").
  */
 public final class LogInspection {
 

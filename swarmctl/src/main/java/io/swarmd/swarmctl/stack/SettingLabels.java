@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** The labels for attributes that Docker's API has no field for (docs/labels.md). */
+/** The labels for attributes that Docker's API has no field for (docs/reference/labels.md). */
 final class SettingLabels {
 
   private static final String GPU = "gpu";

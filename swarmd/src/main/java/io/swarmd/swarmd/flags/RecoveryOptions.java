@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** Flags for recovering a cluster that lost its majority or its data (docs/recovery.md). */
+/** Flags for recovering a cluster that lost its majority or its data (docs/operate/recovery.md). */
 public final class RecoveryOptions {
 
   @Option(names = "--force-new-cluster", description = "Go on alone from this manager's data, where a majority of the "

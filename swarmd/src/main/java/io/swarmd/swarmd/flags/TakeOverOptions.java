@@ -3,7 +3,7 @@ package io.swarmd.swarmd.flags;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
-/** Flags for taking over a swarm of Docker Engines (docs/move-from-docker.md). */
+/** Flags for taking over a swarm of Docker Engines (docs/docker/move-from-docker.md). */
 public final class TakeOverOptions {
 
   @Option(names = "--take-over", paramLabel = "DIRECTORY", description = "Go on with the swarm of Docker Engines whose last "

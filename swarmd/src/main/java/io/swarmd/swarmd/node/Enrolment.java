@@ -137,7 +137,7 @@ record Enrolment(Environment environment, EventLoop loop, StateDirectory directo
 
   /**
    * The external authority signs only for managers, so the first manager cannot request its certificate there
-   * (docs/external-ca.md).
+   * (docs/operate/external-ca.md).
    */
   private void refuseExternal() {
     if (external) {

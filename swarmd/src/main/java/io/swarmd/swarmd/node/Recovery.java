@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares a state directory for a cluster that lost its majority or its data (docs/recovery.md), or that comes from Docker
- * Engines (docs/move-from-docker.md).
+ * Prepares a state directory for a cluster that lost its majority or its data (docs/operate/recovery.md), or that comes from
+ * Docker Engines (docs/docker/move-from-docker.md).
  */
 final class Recovery {
 

@@ -1,2 +1,2 @@
-/** Starts a manager with the swarm of Docker Engines (docs/move-from-docker.md). */
+/** Starts a manager with the swarm of Docker Engines (docs/docker/move-from-docker.md). */
 package io.swarmd.swarmd.takeover;

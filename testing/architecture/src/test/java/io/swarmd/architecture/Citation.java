@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * What a comment names of docs/reference, as {@code (x sheet, 2.3 rule 6, 4.1 and section 10)}.
  *
  * @param text as written
- * @param topic with which the names of its pages begin
+ * @param topic with which the name of its folder begins
  * @param numbers each as it may be meant: a section, or a rule of the section named before it
  */
 record Citation(String text, String topic, List<String[]> numbers) {

@@ -22,8 +22,8 @@ class JavaOfManualTest {
 
   @ParameterizedTest
   @CsvSource({
-    "docs/embed.md, docs/examples/embed/src",
-    "docs/architecture.md, core/store/src/test/java/io/swarmd/store/control",
+    "docs/reference/embed.md, docs/examples/embed/src",
+    "docs/internals/architecture.md, core/store/src/test/java/io/swarmd/store/control",
   })
   void whatThePageShowsIsRun(String page, String tested) throws IOException {
     List<String> shown = JAVA.matcher(Files.readString(ROOT.resolve(page))).results()

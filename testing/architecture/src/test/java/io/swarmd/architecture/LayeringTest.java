@@ -12,7 +12,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.stream.Stream;
 
-/** Which folder may use which (docs/architecture.md). Dependencies point down, and none runs between the parts. */
+/** Which folder may use which (docs/internals/architecture.md). Dependencies point down, and none runs between the parts. */
 @ArchTag("longer")
 @AnalyzeClasses(packages = "io.swarmd", importOptions = ImportOption.DoNotIncludeTests.class)
 class LayeringTest {

@@ -15,8 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The pages of docs/reference. Those whose file names begin with the same word are about one topic, and no section has
- * its number twice there.
+ * The pages of docs/reference, and the design notes. Each sheet is a folder, and no section has its number twice there.
  *
  * @param sections by page: the numbers of its sections, and of the rules in them (7.1 has a rule 7.1.8)
  * @param scenarios by page of the folder scenarios: the numbers that tests may name
@@ -39,6 +38,7 @@ record Reference(Map<String, Set<String>> sections, Map<String, Set<String>> sce
         reference.sections.put(page, numbers);
       }
     }
+    reference.sections.put("design-notes.md", numbers(Files.readAllLines(Checkout.file("docs/internals/design-notes.md"))));
     return reference;
   }
 

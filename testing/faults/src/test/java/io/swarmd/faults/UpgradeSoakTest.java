@@ -24,7 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades managers from each release to the current version one by one, the leader last, as described in docs/upgrade.md.
+ * Upgrades managers from each release to the current version one by one, the leader last, as described in
+ * docs/operate/upgrade.md.
  * Between the steps the leadership is transferred and connections are cut, so that both versions lead, follow and elect.
  */
 @Tag("soak")

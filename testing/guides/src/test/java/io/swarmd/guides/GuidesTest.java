@@ -58,7 +58,7 @@ class GuidesTest {
 
   private static List<Page> pages(List<String> beginnings) throws IOException {
     List<String> wanted = List.of(System.getProperty("guides.page", "").split(","));
-    try (Stream<Path> files = Files.list(DOCS)) {
+    try (Stream<Path> files = Files.walk(DOCS)) {
       return files.filter(file -> file.toString().endsWith(".md")).map(GuidesTest::read)
           .filter(page -> beginnings.contains(page.beginning()))
           .filter(page -> wanted.equals(List.of("")) || wanted.contains(page.name().replace(".md", ""))).toList();

@@ -83,7 +83,7 @@ class ControlSocketTest {
     assertThat(path).doesNotExist();
   }
 
-  /** SwarmKit refuses them (control sheet, 1.1): see docs/differences.md. */
+  /** SwarmKit refuses them (control sheet, 1.1): see docs/docker/differences.md. */
   @Test
   @Tag("control-2")
   void whoSpeaksHttp2InClearIsServedToo() {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A login that all nodes use for a registry: a secret with a label that names the registry (docs/images.md). */
+/** A login that all nodes use for a registry: a secret with a label that names the registry (docs/services/images.md). */
 public final class RegistryLogin {
 
   public static final String LABEL = "swarmd.registry";

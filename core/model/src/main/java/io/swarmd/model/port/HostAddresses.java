@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * The addresses of its machines on which a service's published ports answer, where a label names them. Docker drops the
- * address of {@code 127.0.0.1:80:80} before it reaches a manager (docs/labels.md).
+ * address of {@code 127.0.0.1:80:80} before it reaches a manager (docs/reference/labels.md).
  */
 public final class HostAddresses {
 

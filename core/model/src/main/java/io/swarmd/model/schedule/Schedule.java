@@ -13,7 +13,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * When a service runs, as its labels say it (docs/schedules.md): ours, or those of the helper swarm-cronjob.
+ * When a service runs, as its labels say it (docs/services/schedules.md): ours, or those of the helper swarm-cronjob.
  *
  * @param text tells it from another schedule
  * @param replaces whether a run ends the one before it, if that still goes on; otherwise the new one is left out

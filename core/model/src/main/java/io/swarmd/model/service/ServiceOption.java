@@ -6,7 +6,8 @@ import io.swarmd.api.Task;
 import java.util.Optional;
 
 /**
- * Options of services that SwarmKit does not have, set by a label on the service, which works with any client (docs/labels.md).
+ * Options of services that SwarmKit does not have, set by a label on the service, which works with any client
+ * (docs/reference/labels.md).
  * Off unless the label is {@code true}, ignoring case; {@link #AVOID} and {@link #BUILT_IMAGE} have other values.
  */
 public enum ServiceOption {

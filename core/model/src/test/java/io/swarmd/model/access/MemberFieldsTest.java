@@ -29,7 +29,7 @@ class MemberFieldsTest {
     MemberFields.SPECS.forEach((path, type) -> collect(path, type, fields));
 
     assertThat(MemberFields.ROWS.stream().flatMap(row -> row.fields().stream().map(field -> row.path() + "." + field)))
-        .as("class a new field in MemberFields and in docs/reference/teams-fields.md")
+        .as("class a new field in MemberFields and in docs/reference/teams/03-fields.md")
         .containsExactlyInAnyOrderElementsOf(fields);
   }
 
@@ -49,20 +49,20 @@ class MemberFieldsTest {
     List<String> labels = new ArrayList<>();
     ContainerSetting.all().forEach(setting -> labels.add(setting.label()));
     Stream.of(ServiceOption.values()).forEach(option -> labels.add(option.label()));
-    rows("labels.md").forEach(cells -> labels.addAll(quoted(cells.getFirst())));
+    rows("reference/labels.md").forEach(cells -> labels.addAll(quoted(cells.getFirst())));
     // The page also has the label of nodes, and the other one is for secrets.
     labels.removeIf(label -> !label.startsWith("swarmd.") || label.equals("swarmd.relay"));
     labels.add(RegistryLogin.LABEL);
 
     assertThat(classedLabels().stream().map(line -> line.split(" ")[0]))
-        .as("class a new label in MemberLabels and in docs/reference/teams-fields.md")
+        .as("class a new label in MemberLabels and in docs/reference/teams/03-fields.md")
         .containsExactlyInAnyOrderElementsOf(Set.copyOf(labels));
   }
 
   @Test
   void theReferenceShowsTheTable() throws IOException {
     List<String> shown = new ArrayList<>();
-    for (List<String> cells : rows("reference/teams-fields.md")) {
+    for (List<String> cells : rows("reference/teams/03-fields.md")) {
       for (String first : quoted(cells.getFirst())) {
         if (cells.size() == 4) {
           quoted(cells.get(1)).forEach(field ->

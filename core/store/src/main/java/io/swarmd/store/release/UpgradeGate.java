@@ -22,7 +22,7 @@ import java.util.Optional;
 
 /**
  * Lets a write pass only if all managers understand it, and a node become a manager only if it understands all that was written
- * (docs/store.md, "Managers of several releases"). Every transaction calls {@link #check} for each object.
+ * (docs/internals/store.md, "Managers of several releases"). Every transaction calls {@link #check} for each object.
  *
  * <p>A new manager reads the log, which may hold what the state no longer has. So the first write that needs a later release is
  * recorded in the state, for good. Managers that are older than this record hold nothing back: they cannot follow anyway, and a

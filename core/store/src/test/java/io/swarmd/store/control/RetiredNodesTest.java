@@ -8,7 +8,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.fixture.LoopOnState;
 import org.junit.jupiter.api.Test;
 
-/** The loop that docs/architecture.md shows. */
+/** The loop that docs/internals/architecture.md shows. */
 class RetiredNodesTest {
 
   private final LoopOnState store = new LoopOnState(new RetiredNodes()).start();

@@ -1,2 +1,2 @@
-/** Moves tasks of services with the rebalance label to nodes that joined (docs/labels.md). */
+/** Moves tasks of services with the rebalance label to nodes that joined (docs/reference/labels.md). */
 package io.swarmd.orchestrator.rebalance;

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Checks that services with the rebalance label are spread as evenly as possible (docs/labels.md). Only services whose tasks
- * fit on every node are checked.
+ * Checks that services with the rebalance label are spread as evenly as possible (docs/reference/labels.md). Only services
+ * whose tasks fit on every node are checked.
  */
 final class Evenness {
 

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks tasks that move to other nodes (docs/labels.md). Only services with the rebalance label move tasks, the update
+ * Checks tasks that move to other nodes (docs/reference/labels.md). Only services with the rebalance label move tasks, the update
  * parallelism limits the number of moving slots, and the old task stops only when the new one is ready.
  */
 final class MoveRules {

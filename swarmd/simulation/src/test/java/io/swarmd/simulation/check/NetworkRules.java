@@ -8,7 +8,7 @@ import io.swarmd.model.node.NetworkCarrier;
 import java.util.Map;
 import java.util.Optional;
 
-/** Whether a node supports a task's networks (docs/placement.md). */
+/** Whether a node supports a task's networks (docs/services/placement.md). */
 final class NetworkRules {
 
   private NetworkRules() {}

@@ -49,7 +49,7 @@ class ReleasedNamesTest {
   @Test
   void everyLabelSaysFromWhichReleaseItCounts() throws IOException {
     Map<String, Release> declared = NewLabel.ALL.stream().collect(Collectors.toMap(NewLabel::name, NewLabel::since));
-    List<String> documented = all("`(swarmd\\.[a-z.-]*[a-z])`", Files.readString(ROOT.resolve("docs/labels.md")));
+    List<String> documented = all("`(swarmd\\.[a-z.-]*[a-z])`", Files.readString(ROOT.resolve("docs/reference/labels.md")));
     assertThat(documented).containsAll(declared.keySet()).filteredOn(label -> !OF_NODES.contains(label)).allSatisfy(label ->
         assertThat(declared.getOrDefault(label, Release.FIRST)).as("the release of %s in NewLabel", label)
             .isEqualTo(Release.released().stream().filter(release -> Released.lines(release, "labels").contains(label))

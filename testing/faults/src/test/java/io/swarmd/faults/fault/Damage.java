@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * Flips one bit in a file of a stopped manager's Raft directory. Two small Ratis files without a checksum are left alone;
- * docs/store.md, "Damage", describes what goes unnoticed there.
+ * docs/internals/store.md, "Damage", describes what goes unnoticed there.
  *
  * @param before the original content of all files
  */

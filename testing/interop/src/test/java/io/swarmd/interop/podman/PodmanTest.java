@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What users do with services whose containers are run by Podman (docs/podman.md). */
+/** What users do with services whose containers are run by Podman (docs/docker/podman.md). */
 @Needs({Tools.ROOT, "podman", "dockerd", "docker", "containerd", "ip", "nsenter", "unshare", "bash"})
 @Timeout(600)
 class PodmanTest {
@@ -322,7 +322,8 @@ class PodmanTest {
   @Tag("soak")
   void theManualSaysWhatWorksWhere() throws IOException {
     List<String> nodes = List.of(DOCKER, FOUND, PLAIN);
-    List<List<String>> rows = Files.readAllLines(Checkout.file("docs/podman.md")).stream().filter(line -> line.startsWith("| "))
+    List<List<String>> rows = Files.readAllLines(Checkout.file("docs/docker/podman.md")).stream()
+        .filter(line -> line.startsWith("| "))
         .map(line -> List.of(line.substring(2).split(" \\| ?"))).filter(row -> row.size() == nodes.size() + 1).skip(1).toList();
     Map<String, Predicate<String>> trials = new Possibilities(swarm, nodes).trials();
     assertThat(rows).extracting(List::getFirst).containsExactlyElementsOf(trials.keySet());

@@ -32,8 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades a swarm from each release to the current version node by node, as described in docs/upgrade.md. A Docker Engine
- * is among its workers. No task ends because of that, and meanwhile nodes of both versions join and work together.
+ * Upgrades a swarm from each release to the current version node by node, as described in docs/operate/upgrade.md. A Docker
+ * Engine is among its workers. No task ends because of that, and meanwhile nodes of both versions join and work together.
  */
 @Tag("soak")
 @Timeout(900)

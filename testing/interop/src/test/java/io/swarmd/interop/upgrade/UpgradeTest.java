@@ -44,8 +44,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Three managers and two workers go from a release to this version by docs/upgrade.md. Each side leads in turn while every
- * feature is asked for, one client calls a service, and another writes to the managers.
+ * Three managers and two workers go from a release to this version by docs/operate/upgrade.md. Each side leads in turn while
+ * every feature is asked for, one client calls a service, and another writes to the managers.
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class UpgradeTest {
