@@ -21,10 +21,10 @@ import io.swarmd.swarmd.flags.LogLevel;
 import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.leave.CleanCommand;
 import io.swarmd.swarmd.leave.LeaveCommand;
-import io.swarmd.swarmd.machine.LateMBeans;
-import io.swarmd.swarmd.machine.OldGarbage;
+import io.swarmd.swarmd.machine.LazyMBeans;
+import io.swarmd.swarmd.machine.OldGenerationGc;
 import io.swarmd.swarmd.machine.OptimizingCompiler;
-import io.swarmd.swarmd.machine.StartMemory;
+import io.swarmd.swarmd.machine.StartUpMemory;
 import io.swarmd.swarmd.node.Node;
 import io.swarmd.swarmd.swarmmode.SwarmMode;
 import io.swarmd.swarmd.takeover.TakeOver;
@@ -97,7 +97,7 @@ public final class Main {
 
   private static int serve(String[] arguments) {
     OptimizingCompiler.yieldToWork();
-    LateMBeans.use();
+    LazyMBeans.use();
     HeadStart.begin();
     Options options = new Options();
     CommandLine commandLine = Options.reader(options);
@@ -129,7 +129,7 @@ public final class Main {
     if (options.takeOver.isAsked() && !TakeOver.announce(options, System.out)) {
       return 0;
     }
-    OldGarbage.limit();
+    OldGenerationGc.limit();
     return options.engineApi.isAsked() ? serveDocker(options, arguments) : serve(options);
   }
 
@@ -160,9 +160,9 @@ public final class Main {
 
   private static int serve(Options options) {
     ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(LogLevel.parse(options.logLevel));
-    try (OwnPage page = OwnPage.of(options); Node node = Node.start(options)) {
+    try (WebUiLauncher page = WebUiLauncher.of(options); Node node = Node.start(options)) {
       page.show(node::ownManager);
-      StartMemory.giveBackAfter(node.ready());
+      StartUpMemory.giveBackAfter(node.ready());
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stopWhenAsked(node), "stop"));
       return node.awaitEnd().map(Main::failed).orElse(0);
     } catch (InvalidOption malformed) {
@@ -176,7 +176,7 @@ public final class Main {
   /** Serves the Engine API, through which the node joins and leaves a cluster. */
   private static int serveDocker(Options options, List<String> arguments) {
     ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(LogLevel.parse(options.logLevel));
-    try (OwnPage page = OwnPage.of(options); SwarmMode swarm = SwarmMode.start(arguments, options.stateDirectory);
+    try (WebUiLauncher page = WebUiLauncher.of(options); SwarmMode swarm = SwarmMode.start(arguments, options.stateDirectory);
         EngineApi api = EngineApi.start(options.engineApi.listeners(), RunningProgram.describe(ProgramVersion.TEXT, options),
         swarm, LocalEngine.at(options::engineAddress))) {
       page.show(() -> swarm.standing().managers());

@@ -116,7 +116,8 @@ class WebPageOfManagerTest {
   @Test
   void whoeverKnowsThePasswordSeesTheSwarmThroughAFollower() throws Exception {
     Path password = Files.writeString(base.resolve("password"), PASSWORD + "\n");
-    try (LocalSwarm swarm = new LocalSwarm(base); OwnPage page = OwnPage.of(options("--web-password-file", password.toString()));
+    try (LocalSwarm swarm = new LocalSwarm(base); WebUiLauncher page =
+        WebUiLauncher.of(options("--web-password-file", password.toString()));
         HttpClient browser = browser()) {
       assertThat(get(browser, "/").body()).contains("<title>swarmd</title>");
       assertThat(get(browser, "/api/admitted").statusCode()).isEqualTo(401);
@@ -170,7 +171,7 @@ class WebPageOfManagerTest {
 
   @Test
   void certificatesDoInPlaceOfAPassword() throws Exception {
-    try (OwnPage page = OwnPage.of(options("--tlsverify", "--tlscacert", authority.file("ca.pem").toString()));
+    try (WebUiLauncher page = WebUiLauncher.of(options("--tlsverify", "--tlscacert", authority.file("ca.pem").toString()));
         HttpClient known = browser(clientCertificate(authority)); HttpClient stranger = browser()) {
       assertThat(get(known, "/api/admitted").statusCode()).as("status on %s", page).isEqualTo(200);
       assertThatThrownBy(() -> get(stranger, "/")).isInstanceOf(IOException.class);
@@ -181,7 +182,8 @@ class WebPageOfManagerTest {
   void aCertificateForViewingOnlyViews() throws Exception {
     OpensslAuthority viewers = new OpensslAuthority(Files.createDirectory(base.resolve("viewers")));
     String rulersFile = authority.file("ca.pem").toString();
-    try (OwnPage page = OwnPage.of(options("--web-changes", "--web-tlscacert", viewers.file("ca.pem").toString(), "--tlsverify",
+    try (WebUiLauncher page =
+        WebUiLauncher.of(options("--web-changes", "--web-tlscacert", viewers.file("ca.pem").toString(), "--tlsverify",
         "--tlscacert", rulersFile));
         HttpClient viewer = browser(clientCertificate(viewers)); HttpClient ruler = browser(clientCertificate(authority))) {
       assertThat(get(viewer, "/api/admitted").statusCode()).as("status on %s", page).isEqualTo(200);
@@ -190,7 +192,7 @@ class WebPageOfManagerTest {
       assertThat(drain(ruler).body()).contains("this machine is no manager now");
     }
     Options same = options("--web-tlscacert", rulersFile, "--tlsverify", "--tlscacert", rulersFile);
-    assertThatThrownBy(() -> OwnPage.of(same)).hasMessageContaining("sign those for viewing by another one");
+    assertThatThrownBy(() -> WebUiLauncher.of(same)).hasMessageContaining("sign those for viewing by another one");
   }
 
   private HttpResponse<String> post(HttpClient browser, String path, String json) throws IOException, InterruptedException {
@@ -263,7 +265,7 @@ class WebPageOfManagerTest {
       apply(swarm, provider, "oidc:shop-devs");
       HttpClient alice = browser();
       HttpClient bob = browser();
-      try (OwnPage page = OwnPage.of(options("--web-login", "--web-changes"))) {
+      try (WebUiLauncher page = WebUiLauncher.of(options("--web-login", "--web-changes"))) {
         page.show(manager::ownManager);
         logInsAreChecked(provider, alice, bob);
         for (String query : List.of("", "?key=", "?key=" + keys.get(bob))) {
@@ -333,7 +335,8 @@ class WebPageOfManagerTest {
     OpensslAuthority viewers = new OpensslAuthority(Files.createDirectory(base.resolve("viewers")));
     HttpClient viewer = browser(clientCertificate(viewers));
     HttpClient admin = browser(clientCertificate(authority));
-    try (OwnPage page = OwnPage.of(options("--web-changes", "--web-tlscacert", viewers.file("ca.pem").toString(), "--tlsverify",
+    try (WebUiLauncher page =
+        WebUiLauncher.of(options("--web-changes", "--web-tlscacert", viewers.file("ca.pem").toString(), "--tlsverify",
         "--tlscacert", authority.file("ca.pem").toString()))) {
       page.show(manager);
       assertThat(live(admin).until("pay_web")).contains("\"admin\":true").doesNotContain("foreign");

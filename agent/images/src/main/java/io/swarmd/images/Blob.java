@@ -7,7 +7,7 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
- * A part of an image, as a manifest names it: a layer, the settings, or another manifest.
+ * Describes a blob that a manifest refers to: a layer, the image config, or another manifest.
  *
  * @param digest such as {@code sha256:1b2c...}
  */

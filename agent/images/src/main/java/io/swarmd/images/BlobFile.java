@@ -16,20 +16,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A part of an image that comes from another node. It can be read while it comes. Its last byte is held back until the digest of
- * the whole was checked, so that nobody gets a complete part that is wrong.
+ * A blob of an image that comes from another node. It can be read while it comes. Its last byte is held back until the digest of
+ * the whole was checked, so that nobody gets a complete blob that is wrong.
  */
 final class BlobFile {
 
   private static final Logger log = LoggerFactory.getLogger(BlobFile.class);
   private static final int BUFFER = 1 << 18;
 
-  private final Blob part;
+  private final Blob blob;
   private final Path path;
   private final InstantSource clock;
   private MessageDigest digest = Blob.newDigest();
   private long written;
-  /** Counts how often the part began anew because it was wrong. */
+  /** Counts how often the blob began anew because it was wrong. */
   private int attempt;
   /** Whether something was digested and not written, as the disk is full. */
   private boolean isDamaged;
@@ -38,14 +38,14 @@ final class BlobFile {
   private Optional<IOException> failure = Optional.empty();
   private Instant used;
 
-  BlobFile(Blob part, Path path, InstantSource clock) {
-    this.part = part;
+  BlobFile(Blob blob, Path path, InstantSource clock) {
+    this.blob = blob;
     this.path = path;
     this.clock = clock;
     this.used = clock.instant();
   }
 
-  /** Fetches the rest of the part, unless it is being fetched already. */
+  /** Fetches the rest of the blob, unless it is being fetched already. */
   synchronized void fetch(BlobSources sources) {
     used = clock.instant();
     if (!coming && !complete) {
@@ -62,7 +62,7 @@ final class BlobFile {
         BlobSources.Source source = sources.current();
         Optional<String> fault = readFrom(source, file);
         fault.ifPresent(reason -> {
-          log.info("another source is used for {}: {}", part.digest(), reason);
+          log.info("another source is used for {}: {}", blob.digest(), reason);
           sources.failed(source, reason);
         });
       }
@@ -94,11 +94,11 @@ final class BlobFile {
   /** Returns what the source did wrong; a failure to write is thrown. */
   private Optional<String> readFrom(BlobSources.Source source, FileChannel file) throws IOException {
     byte[] buffer = new byte[BUFFER];
-    try (InputStream input = source.read(part.digest(), length())) {
-      while (length() < part.size()) {
-        int taken = input.read(buffer, 0, (int) Math.min(buffer.length, part.size() - length()));
+    try (InputStream input = source.read(blob.digest(), length())) {
+      while (length() < blob.size()) {
+        int taken = input.read(buffer, 0, (int) Math.min(buffer.length, blob.size() - length()));
         if (taken < 0) {
-          return Optional.of("it ended after " + length() + " of " + part.size() + " bytes");
+          return Optional.of("it ended after " + length() + " of " + blob.size() + " bytes");
         }
         write(file, ByteBuffer.wrap(buffer, 0, taken));
       }
@@ -139,7 +139,7 @@ final class BlobFile {
   }
 
   private synchronized Optional<String> check() {
-    if (Blob.digest(digest).equals(part.digest())) {
+    if (Blob.digest(digest).equals(blob.digest())) {
       complete = true;
       notifyAll();
       return Optional.empty();
@@ -156,7 +156,7 @@ final class BlobFile {
     notifyAll();
   }
 
-  /** Opens the part at an offset; the stream waits for bytes that are yet to come. The caller closes it. */
+  /** Opens the blob at an offset; the stream waits for bytes that are yet to come. The caller closes it. */
   InputStream open(long offset) throws IOException {
     synchronized (this) {
       // The reader or the fetching thread creates the file, whichever is first. CREATE works only with WRITE.
@@ -203,14 +203,14 @@ final class BlobFile {
         used = clock.instant();
         while (true) {
           if (attempt != ofAttempt) {
-            throw new IOException("part " + part.digest() + " came wrong and begins anew");
+            throw new IOException("part " + blob.digest() + " came wrong and begins anew");
           }
-          long end = complete ? part.size() : Math.min(written, part.size() - 1);
+          long end = complete ? blob.size() : Math.min(written, blob.size() - 1);
           if (position < end || complete) {
             return Math.max(0, end - position);
           }
           if (!coming) {
-            throw new IOException(failure.map(Throwable::getMessage).orElse("part " + part.digest() + " does not come"),
+            throw new IOException(failure.map(Throwable::getMessage).orElse("part " + blob.digest() + " does not come"),
                 failure.orElse(null));
           }
           try {

@@ -9,7 +9,7 @@ public interface BlobSources {
   /** A node that has the image. */
   interface Source {
 
-    /** Opens a part at an offset; the stream ends early when the node fails. The caller closes it. */
+    /** Opens a blob at an offset; the stream ends early when the node fails. The caller closes it. */
     InputStream read(String digest, long offset) throws IOException;
   }
 
@@ -23,6 +23,6 @@ public interface BlobSources {
   /** Reports that a node failed or sent something wrong. Another one is used from then on. */
   void failed(Source source, String reason);
 
-  /** Reports that a part does not come at all, as there is no source left or no room on this node's disk. */
+  /** Reports that a blob does not come at all, as there is no source left or no room on this node's disk. */
   void gaveUp(IOException reason);
 }

@@ -159,18 +159,18 @@ public final class LoopbackRegistry implements AutoCloseable {
           new ByteArrayInputStream(manifest.text().getBytes(StandardCharsets.UTF_8)));
       return;
     }
-    Optional<Blob> part = image.part(digest);
-    if (part.isEmpty()) {
+    Optional<Blob> blob = image.blob(digest);
+    if (blob.isEmpty()) {
       connection.refuse("404 Not Found", request.path().contains("/blobs/") ? "BLOB_UNKNOWN" : "MANIFEST_UNKNOWN",
           "the image has no part " + digest);
       return;
     }
     if (request.isHead()) {
-      connection.answer(part.get(), 0, InputStream.nullInputStream());
+      connection.answer(blob.get(), 0, InputStream.nullInputStream());
       return;
     }
-    try (InputStream bytes = image.open(part.get(), request.offset())) {
-      connection.answer(part.get(), request.offset(), bytes);
+    try (InputStream bytes = image.open(blob.get(), request.offset())) {
+      connection.answer(blob.get(), request.offset(), bytes);
     }
   }
 

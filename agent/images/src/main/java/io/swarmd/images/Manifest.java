@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The list of an image's parts. Its digest names the image, so its text is never formatted anew.
+ * The list of an image's blobs. Its digest names the image, so its text is never formatted anew.
  *
  * @param text JSON
  */
@@ -22,16 +22,16 @@ public record Manifest(String mediaType, String text) {
 
   /** Makes the manifest of an image whose layers are not compressed. All nodes get the same one for the same image. */
   public static Manifest of(String settingsDigest, long settingsSize, List<String> layers, List<Long> sizes) {
-    List<String> parts = new ArrayList<>();
+    List<String> blobs = new ArrayList<>();
     for (int i = 0; i < layers.size(); i++) {
-      parts.add(part(PLAIN_LAYER, sizes.get(i), layers.get(i)));
+      blobs.add(descriptor(PLAIN_LAYER, sizes.get(i), layers.get(i)));
     }
     return new Manifest(DOCKER, "{\"schemaVersion\":2,\"mediaType\":\"" + DOCKER + "\",\"config\":"
-        + part(SETTINGS, settingsSize, settingsDigest) + ",\"layers\":["
-        + parts.stream().collect(Collectors.joining(",")) + "]}");
+        + descriptor(SETTINGS, settingsSize, settingsDigest) + ",\"layers\":["
+        + blobs.stream().collect(Collectors.joining(",")) + "]}");
   }
 
-  private static String part(String mediaType, long size, String digest) {
+  private static String descriptor(String mediaType, long size, String digest) {
     return "{\"mediaType\":\"" + mediaType + "\",\"size\":" + size + ",\"digest\":\"" + digest + "\"}";
   }
 
@@ -73,11 +73,11 @@ public record Manifest(String mediaType, String text) {
   }
 
   /**
-   * What this manifest names itself, each part once.
+   * What this manifest names itself, each blob once.
    *
    * @throws IllegalArgumentException if the text is no manifest
    */
-  public List<Blob> parts() {
+  public List<Blob> blobs() {
     JsonNode json = json();
     List<JsonNode> named = new ArrayList<>();
     if (json.has("config")) {
@@ -85,7 +85,7 @@ public record Manifest(String mediaType, String text) {
     }
     json.path("layers").forEach(named::add);
     json.path("manifests").forEach(named::add);
-    return named.stream().map(part -> new Blob(part.path("mediaType").asText(), part.path("digest").asText(),
-        part.path("size").asLong(-1))).distinct().toList();
+    return named.stream().map(blob -> new Blob(blob.path("mediaType").asText(), blob.path("digest").asText(),
+        blob.path("size").asLong(-1))).distinct().toList();
   }
 }

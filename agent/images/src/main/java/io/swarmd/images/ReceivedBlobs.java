@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Parts of images that came from other nodes. They are kept for a while, so that this node can hand them on before its own Engine
+ * Blobs of images that came from other nodes. They are kept for a while, so that this node can hand them on before its own Engine
  * has unpacked them. Thread-safe.
  */
 public final class ReceivedBlobs {
@@ -43,8 +43,8 @@ public final class ReceivedBlobs {
     }
   }
 
-  /** Begins to receive an image. No part comes before it is read. */
-  public ReceivedImage receive(Manifest manifest, BlobSources sources, ReceivedImage.OwnParts own) {
+  /** Begins to receive an image. No blob comes before it is read. */
+  public ReceivedImage receive(Manifest manifest, BlobSources sources, ReceivedImage.LocalBlobs own) {
     ReceivedImage image = new ReceivedImage(manifest, this, sources, own);
     synchronized (this) {
       images.put(manifest.digest(), image);
@@ -72,16 +72,16 @@ public final class ReceivedBlobs {
   }
 
   /** Finding the file and marking it as used are one step, so that {@link #sweep} cannot delete it in between. */
-  BlobFile fetch(Blob part, BlobSources sources) {
-    return files.compute(part.digest(), (digest, known) -> {
-      BlobFile file = known == null ? new BlobFile(part, directory.resolve(Blob.hex(digest)), clock) : known;
+  BlobFile fetch(Blob blob, BlobSources sources) {
+    return files.compute(blob.digest(), (digest, known) -> {
+      BlobFile file = known == null ? new BlobFile(blob, directory.resolve(Blob.hex(digest)), clock) : known;
       file.fetch(sources);
       return file;
     });
   }
 
-  boolean isHere(Blob part) {
-    BlobFile file = files.get(part.digest());
+  boolean isHere(Blob blob) {
+    BlobFile file = files.get(blob.digest());
     return file != null && file.isComplete();
   }
 

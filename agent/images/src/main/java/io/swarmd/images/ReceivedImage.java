@@ -12,12 +12,12 @@ import java.util.function.Predicate;
 /** An image on its way from other nodes to this one. Thread-safe. */
 public final class ReceivedImage {
 
-  /** Parts of images that this node's Engine has already, perhaps under another name. */
+  /** Blobs of images that this node's Engine has already, perhaps under another name. */
   @FunctionalInterface
-  public interface OwnParts {
+  public interface LocalBlobs {
 
-    /** Opens a part at an offset; empty if the Engine does not have it. The caller closes it. */
-    Optional<InputStream> open(Blob part, long offset) throws IOException;
+    /** Opens a blob at an offset; empty if the Engine does not have it. The caller closes it. */
+    Optional<InputStream> open(Blob blob, long offset) throws IOException;
   }
 
   private static final int MAX_MANIFEST_BYTES = 4 << 20;
@@ -25,11 +25,11 @@ public final class ReceivedImage {
   private final Manifest manifest;
   private final ReceivedBlobs files;
   private final BlobSources sources;
-  private final OwnParts own;
-  private final Map<String, Blob> parts = new HashMap<>();
+  private final LocalBlobs own;
+  private final Map<String, Blob> blobs = new HashMap<>();
   private volatile boolean over;
 
-  ReceivedImage(Manifest manifest, ReceivedBlobs files, BlobSources sources, OwnParts own) {
+  ReceivedImage(Manifest manifest, ReceivedBlobs files, BlobSources sources, LocalBlobs own) {
     this.manifest = manifest;
     this.files = files;
     this.sources = sources;
@@ -38,46 +38,46 @@ public final class ReceivedImage {
   }
 
   private synchronized void add(Manifest read) {
-    read.parts().forEach(part -> parts.putIfAbsent(part.digest(), part));
+    read.blobs().forEach(blob -> blobs.putIfAbsent(blob.digest(), blob));
   }
 
   public Manifest manifest() {
     return manifest;
   }
 
-  /** Finds a part by its digest. Those of a platform are known once the platform's manifest was opened. */
-  synchronized Optional<Blob> part(String digest) {
-    return Optional.ofNullable(parts.get(digest));
+  /** Finds a blob by its digest. Those of a platform are known once the platform's manifest was opened. */
+  synchronized Optional<Blob> blob(String digest) {
+    return Optional.ofNullable(blobs.get(digest));
   }
 
-  InputStream open(Blob part, long offset) throws IOException {
-    if (!Manifest.isManifest(part.mediaType())) {
-      return openBytes(part, offset);
+  InputStream open(Blob blob, long offset) throws IOException {
+    if (!Manifest.isManifest(blob.mediaType())) {
+      return openBytes(blob, offset);
     }
-    try (InputStream bytes = openBytes(part, 0)) {
+    try (InputStream bytes = openBytes(blob, 0)) {
       byte[] text = bytes.readNBytes(MAX_MANIFEST_BYTES);
-      add(Manifest.parse(part.mediaType(), new String(text, StandardCharsets.UTF_8)));
+      add(Manifest.parse(blob.mediaType(), new String(text, StandardCharsets.UTF_8)));
       return new ByteArrayInputStream(text, (int) Math.min(offset, text.length), text.length);
     } catch (IllegalArgumentException unreadable) {
       throw new IOException(unreadable.getMessage(), unreadable);
     }
   }
 
-  private InputStream openBytes(Blob part, long offset) throws IOException {
-    Optional<InputStream> here = own.open(part, offset);
+  private InputStream openBytes(Blob blob, long offset) throws IOException {
+    Optional<InputStream> here = own.open(blob, offset);
     if (here.isPresent()) {
       return here.get();
     }
-    return files.fetch(part, sources).open(offset);
+    return files.fetch(blob, sources).open(offset);
   }
 
   /**
-   * Opens a part for another node. Empty if it has to come from the Engine: the image has arrived and its files are gone, or the
-   * image has no such part. The caller closes it.
+   * Opens a blob for another node. Empty if it has to come from the Engine: the image has arrived and its files are gone, or the
+   * image has no such blob. The caller closes it.
    */
   public Optional<InputStream> open(String digest, long offset) throws IOException {
-    Optional<Blob> part = part(digest).filter(wanted -> !over || files.isHere(wanted));
-    return part.isEmpty() ? Optional.empty() : Optional.of(open(part.get(), offset));
+    Optional<Blob> blob = blob(digest).filter(wanted -> !over || files.isHere(wanted));
+    return blob.isEmpty() ? Optional.empty() : Optional.of(open(blob.get(), offset));
   }
 
   /** Reports that the Engine has the image, or does not want it any more. */
@@ -86,6 +86,6 @@ public final class ReceivedImage {
   }
 
   synchronized boolean isUnused(Predicate<String> kept) {
-    return over && parts.keySet().stream().noneMatch(kept);
+    return over && blobs.keySet().stream().noneMatch(kept);
   }
 }

@@ -85,21 +85,21 @@ final class RegistryConnection {
   }
 
   /**
-   * Sends a part from an offset on.
+   * Sends a blob from an offset on.
    *
    * @param bytes begin at the offset
    * @throws IOException if they end early; the connection is of no use then
    */
-  void answer(Blob part, long offset, InputStream bytes) throws IOException {
-    long length = part.size() - offset;
+  void answer(Blob blob, long offset, InputStream bytes) throws IOException {
+    long length = blob.size() - offset;
     if (length < 0) {
       refuse("416 Range Not Satisfiable", "SIZE_INVALID", "the part is shorter");
       return;
     }
     send(offset == 0 ? "200 OK" : "206 Partial Content",
-        (offset == 0 ? "" : "Content-Range: bytes " + offset + "-" + (part.size() - 1) + "/" + part.size() + "\r\n")
-            + "Content-Type: " + part.mediaType() + "\r\nContent-Length: " + length + "\r\nDocker-Content-Digest: "
-            + part.digest() + "\r\nAccept-Ranges: bytes\r\n");
+        (offset == 0 ? "" : "Content-Range: bytes " + offset + "-" + (blob.size() - 1) + "/" + blob.size() + "\r\n")
+            + "Content-Type: " + blob.mediaType() + "\r\nContent-Length: " + length + "\r\nDocker-Content-Digest: "
+            + blob.digest() + "\r\nAccept-Ranges: bytes\r\n");
     if (head) {
       return;
     }

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 
 /**
- * An image as its Engine saved it into a tar archive, with its parts by their digests. There are three layouts: that of Engines
+ * An image as its Engine saved it into a tar archive, with its blobs by their digests. There are three layouts: that of Engines
  * before 25, that of later ones, and that of the containerd image store, which keeps what a registry or a build gave it.
  */
 public final class SavedImage {
@@ -26,14 +26,14 @@ public final class SavedImage {
 
   private final TarFile tar;
   private final Manifest manifest;
-  private final Map<String, TarFile.Entry> parts;
+  private final Map<String, TarFile.Entry> blobs;
   /** Compressed layers by the digests that they have without compression. */
   private final Map<String, TarFile.Entry> compressed;
 
-  private SavedImage(TarFile tar, Manifest manifest, Map<String, TarFile.Entry> parts, Map<String, TarFile.Entry> compressed) {
+  private SavedImage(TarFile tar, Manifest manifest, Map<String, TarFile.Entry> blobs, Map<String, TarFile.Entry> compressed) {
     this.tar = tar;
     this.manifest = manifest;
-    this.parts = parts;
+    this.blobs = blobs;
     this.compressed = compressed;
   }
 
@@ -63,17 +63,17 @@ public final class SavedImage {
 
   private static SavedImage ofLayers(TarFile tar, String id, TarFile.Entry settings, String text, JsonNode files)
       throws IOException {
-    Map<String, TarFile.Entry> parts = new HashMap<>(Map.of(id, settings));
+    Map<String, TarFile.Entry> blobs = new HashMap<>(Map.of(id, settings));
     List<String> layers = new ArrayList<>();
     List<Long> sizes = new ArrayList<>();
     JsonNode digests = JSON.readTree(text).path("rootfs").path("diff_ids");
     for (int i = 0; i < digests.size(); i++) {
       TarFile.Entry layer = required(tar, files.path(i).asText());
-      parts.put(digests.get(i).asText(), layer);
+      blobs.put(digests.get(i).asText(), layer);
       layers.add(digests.get(i).asText());
       sizes.add(layer.size());
     }
-    return new SavedImage(tar, Manifest.of(id, settings.size(), layers, sizes), parts, Map.of());
+    return new SavedImage(tar, Manifest.of(id, settings.size(), layers, sizes), blobs, Map.of());
   }
 
   private static Map<String, TarFile.Entry> compressed(TarFile tar, String settings, JsonNode files) throws IOException {
@@ -90,15 +90,15 @@ public final class SavedImage {
 
   /** Of an index, one platform has to be complete. */
   private static SavedImage ofBlobs(TarFile tar, String id, Map<String, TarFile.Entry> compressed) throws IOException {
-    Map<String, TarFile.Entry> parts = new HashMap<>();
+    Map<String, TarFile.Entry> blobs = new HashMap<>();
     tar.entries().forEach((name, entry) -> {
       if (name.startsWith(BLOBS)) {
-        parts.put(Blob.ofHex(name.substring(BLOBS.length())), entry);
+        blobs.put(Blob.ofHex(name.substring(BLOBS.length())), entry);
       }
     });
     String text = tar.text(required(tar, BLOBS + Blob.hex(id)));
     Manifest manifest = Manifest.parse(JSON.readTree(text).path("mediaType").asText(), text);
-    SavedImage image = new SavedImage(tar, manifest, Map.copyOf(parts), compressed);
+    SavedImage image = new SavedImage(tar, manifest, Map.copyOf(blobs), compressed);
     if (!image.isComplete(manifest)) {
       throw new IOException("the Engine does not have all layers of image " + id);
     }
@@ -108,10 +108,10 @@ public final class SavedImage {
   private boolean isComplete(Manifest of) throws IOException {
     if (!of.isIndex()) {
       // What says how an image was built looks like a platform, too.
-      return of.parts().stream().allMatch(part -> parts.containsKey(part.digest()) && !part.mediaType().contains("in-toto"));
+      return of.blobs().stream().allMatch(blob -> blobs.containsKey(blob.digest()) && !blob.mediaType().contains("in-toto"));
     }
-    for (Blob platform : of.parts()) {
-      TarFile.Entry child = parts.get(platform.digest());
+    for (Blob platform : of.blobs()) {
+      TarFile.Entry child = blobs.get(platform.digest());
       if (child != null && isComplete(Manifest.parse(platform.mediaType(), tar.text(child)))) {
         return true;
       }
@@ -123,19 +123,19 @@ public final class SavedImage {
     return manifest;
   }
 
-  /** The bytes of all parts together. */
+  /** The bytes of all blobs together. */
   public long size() {
-    return parts.values().stream().distinct().mapToLong(TarFile.Entry::size).sum();
+    return blobs.values().stream().distinct().mapToLong(TarFile.Entry::size).sum();
   }
 
   /**
-   * Opens a part at an offset; empty if the image has no such part. A compressed layer is found by both its digests. The caller
+   * Opens a blob at an offset; empty if the image has no such blob. A compressed layer is found by both its digests. The caller
    * closes the stream.
    */
   public Optional<InputStream> open(String digest, long offset) throws IOException {
-    TarFile.Entry part = parts.get(digest);
-    if (part != null) {
-      return Optional.of(tar.open(part, Math.min(offset, part.size())));
+    TarFile.Entry blob = blobs.get(digest);
+    if (blob != null) {
+      return Optional.of(tar.open(blob, Math.min(offset, blob.size())));
     }
     TarFile.Entry layer = compressed.get(digest);
     if (layer == null) {

@@ -114,7 +114,7 @@ public final class SavedImages {
     }
   }
 
-  /** The parts of an image; blocks while the Engine saves it. */
+  /** The blobs of an image; blocks while the Engine saves it. */
   public SavedImage get(String id) throws IOException {
     Optional<SavedImage> image = Optional.empty();
     while (image.isEmpty()) {

@@ -6,9 +6,9 @@ import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.network.kernel.NetworkNamespace;
-import io.swarmd.network.overlay.CarriedOverlay;
 import io.swarmd.network.overlay.EngineAddresses;
 import io.swarmd.network.overlay.Leg;
+import io.swarmd.network.overlay.LocalOverlay;
 import io.swarmd.network.state.ClusterNetworks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,7 +38,7 @@ final class IngressLeg {
   private Optional<ServerSocketChannel> listener = Optional.empty();
 
   /** @param inner where other nodes reach swarmd */
-  private record Joined(CarriedOverlay overlay, List<String> addresses, Optional<IpAddress> inner) {}
+  private record Joined(LocalOverlay overlay, List<String> addresses, Optional<IpAddress> inner) {}
 
   IngressLeg(NetworkNamespace own, Overlays overlays) {
     this.own = own;
@@ -51,7 +51,7 @@ final class IngressLeg {
         .filter(attachment -> NetworkTraits.ingress(attachment.getNetwork()) && attachment.getAddressesCount() > 0)
         .findFirst();
     if (wanted.isPresent()) {
-      CarriedOverlay overlay = overlays.getOrCreate(wanted.get().getNetwork());
+      LocalOverlay overlay = overlays.getOrCreate(wanted.get().getNetwork());
       overlay.join(PORT, own, KernelNames.INGRESS,
           List.of(new Leg(wanted.get().getAddressesList()).link(KernelNames.INGRESS, overlay.mtu())));
       if (!writtenRules.isEmpty() && !EngineAddresses.areIn(overlay.namespace())) {
@@ -104,7 +104,7 @@ final class IngressLeg {
 
   /** Ends what other nodes are reading here. */
   void close() {
-    listener.ifPresent(socket -> Attempt.of("close the socket for other nodes", () -> close(socket)));
+    listener.ifPresent(socket -> BestEffort.of("close the socket for other nodes", () -> close(socket)));
     listener = Optional.empty();
   }
 

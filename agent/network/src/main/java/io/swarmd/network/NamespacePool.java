@@ -63,14 +63,14 @@ final class NamespacePool {
   private final Kernel kernel;
   private final Overlays overlays;
   private final VirtualIps virtualIps;
-  private final Helpers helpers;
+  private final NetworkServices helpers;
   /** The latest task of each kind, with the latest kind at the end. */
   private final SequencedMap<Kind, Task> latest = new LinkedHashMap<>();
   private final Map<Kind, PooledNamespace> ready = new HashMap<>();
   private Optional<Timer> timer = Optional.empty();
 
   NamespacePool(Environment environment, EventLoop loop, Kernel kernel, Overlays overlays, VirtualIps virtualIps,
-      Helpers helpers) {
+      NetworkServices helpers) {
     this.environment = environment;
     this.loop = loop;
     this.kernel = kernel;
@@ -163,7 +163,7 @@ final class NamespacePool {
    */
   private void drop(PooledNamespace spare) {
     virtualIps.remove(spare.id());
-    Attempt.of("remove a network made ahead", () -> {
+    BestEffort.of("remove a network made ahead", () -> {
       helpers.names().abandon(spare.namespace());
       spare.namespace().change(IntStream.range(0, spare.places()).mapToObj(OpenTasks::link)
           .map(link -> new Link(link, 0, Optional.empty(), Optional.empty())).toList(), List.of());

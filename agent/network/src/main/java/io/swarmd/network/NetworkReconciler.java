@@ -4,7 +4,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.loop.EventLoop;
-import io.swarmd.network.image.Recent;
+import io.swarmd.network.image.LruCache;
 import io.swarmd.network.kernel.Deletion;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.state.ClusterNetworks;
@@ -62,7 +62,7 @@ final class NetworkReconciler {
   private final OpenTasks tasks;
   private final IngressLeg ingress;
   private final UnclaimedLinks unclaimedLinks;
-  private final Helpers helpers;
+  private final NetworkServices helpers;
   private final Withdrawals withdrawals;
   private final Adoption adoption;
   private final CompletableFuture<Void> published = new CompletableFuture<>();
@@ -72,7 +72,7 @@ final class NetworkReconciler {
   /** The state that the name service uses. */
   private ClusterNetworks namesState = ClusterNetworks.NOTHING;
   /** Nodes that this one exchanges images with. Messages name only those that its tasks need. The last used stay. */
-  private final Map<String, NetworkNode> imageNodes = new Recent<>(MAX_IMAGE_NODES);
+  private final Map<String, NetworkNode> imageNodes = new LruCache<>(MAX_IMAGE_NODES);
   private Node node = Node.getDefaultInstance();
   private final Set<Deletion> deletions = new HashSet<>();
   private boolean restoring;
@@ -84,7 +84,7 @@ final class NetworkReconciler {
   private Duration retryDelay = FIRST_RETRY;
 
   NetworkReconciler(EventLoop loop, NetworkNamespace own, UnderlayWatch underlay, NodeTunnel tunnel, Overlays overlays,
-      VirtualIps virtualIps, OpenTasks tasks, IngressLeg ingress, Helpers helpers) {
+      VirtualIps virtualIps, OpenTasks tasks, IngressLeg ingress, NetworkServices helpers) {
     this.loop = loop;
     this.own = own;
     this.underlay = underlay;
@@ -128,7 +128,7 @@ final class NetworkReconciler {
   }
 
   private void attempt(String purpose, Runnable work) {
-    retryAfterFailure(Attempt.of(purpose, work));
+    retryAfterFailure(BestEffort.of(purpose, work));
   }
 
   /** Schedules a full comparison after a failure. The delay doubles while failures continue. */
@@ -191,13 +191,13 @@ final class NetworkReconciler {
 
   private void watchTunnel() {
     loop.schedule(TUNNEL_INTERVAL, this::watchTunnel);
-    Attempt.of("watch the tunnel", () -> warn(tunnel.watch()));
+    BestEffort.of("watch the tunnel", () -> warn(tunnel.watch()));
     lookForFirstAddress();
   }
 
   /** Other nodes cannot reach one that has only its loopback address, so that must not wait for the next comparison. */
   private void lookForFirstAddress() {
-    Attempt.of("find this node's address", () -> {
+    BestEffort.of("find this node's address", () -> {
       if (underlay.isLoopback() && underlay.findFirstAddress(state.with(imageNodes).nodes().values())) {
         // At once: a pending write must not come between the new address and the repair.
         repair();
@@ -214,13 +214,13 @@ final class NetworkReconciler {
   private void compare() {
     loop.schedule(COMPARE_INTERVAL, this::compare);
     repair();
-    Attempt.of("remove interfaces that nobody took", () -> unclaimedLinks.sweep(overlays.ports()));
+    BestEffort.of("remove interfaces that nobody took", () -> unclaimedLinks.sweep(overlays.ports()));
   }
 
   private void repair() {
     failed = false;
-    warn(Attempt.count("compare the tunnel", tunnel::repair) + overlays.repair()
-        + Attempt.count("compare virtual IPs", virtualIps::repair));
+    warn(BestEffort.count("compare the tunnel", tunnel::repair) + overlays.repair()
+        + BestEffort.count("compare virtual IPs", virtualIps::repair));
     tasks.repair();
     repairNode(() -> {
       updateIngress();
@@ -236,7 +236,7 @@ final class NetworkReconciler {
     List<String> restored = new ArrayList<>();
     attempt("compare the way out of tasks", () -> restored.addAll(helpers.outside().repair(connected())));
     beforePorts.run();
-    boolean begun = Attempt.of("compare published ports", () -> helpers.ports().repair()
+    boolean begun = BestEffort.of("compare published ports", () -> helpers.ports().repair()
         .thenAccept(ports -> report(Stream.concat(restored.stream(), ports.stream()).toList())));
     retryAfterFailure(begun);
     if (!begun) {
@@ -269,7 +269,7 @@ final class NetworkReconciler {
     restoring = !reported.isEmpty();
     if (restoring) {
       loop.schedule(RESTORE_PAUSE, this::restore);
-      Attempt.of("restore this node's network", () -> {
+      BestEffort.of("restore this node's network", () -> {
         List<OutsideLinks.Connected> connected = connected();
         if (reported.stream().anyMatch(deletion -> isLoss(deletion, connected))) {
           foreignChanges = own.foreignChanges();

@@ -124,7 +124,7 @@ final class NetworkedController implements TaskController {
   }
 
   private CompletableFuture<Void> release() {
-    return CompletableFuture.runAsync(() -> Attempt.of("give back the network of task " + taskId, () -> {
+    return CompletableFuture.runAsync(() -> BestEffort.of("give back the network of task " + taskId, () -> {
       if (!released) {
         networks.release(taskId);
         released = true;

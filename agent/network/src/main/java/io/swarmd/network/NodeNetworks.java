@@ -9,9 +9,9 @@ import io.swarmd.agent.network.TaskNetworks;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NetworkProbe;
 import io.swarmd.api.v1.NetworkProbeResult;
-import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.loop.Environment;
@@ -24,9 +24,9 @@ import io.swarmd.network.kernel.Kernel;
 import io.swarmd.network.kernel.KernelRefusal;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.NetworkNamespace;
-import io.swarmd.network.overlay.CarriedOverlay;
 import io.swarmd.network.overlay.Families;
 import io.swarmd.network.overlay.Leg;
+import io.swarmd.network.overlay.LocalOverlay;
 import io.swarmd.network.probe.NetworkProber;
 import io.swarmd.network.tunnel.NodeTunnel;
 import io.swarmd.network.vip.VirtualIps;
@@ -65,7 +65,7 @@ public final class NodeNetworks implements TaskNetworks {
   private final NetworkNamespace.Claim claim;
   private final Kernel kernel;
   private final KernelNames names;
-  private final Helpers helpers;
+  private final NetworkServices helpers;
   private final UnderlayWatch underlay;
   private final NetworkNamespace own;
   private final NodeTunnel tunnel;
@@ -87,7 +87,7 @@ public final class NodeNetworks implements TaskNetworks {
    * @throws RuntimeException with a message for users when another daemon manages networks here, or the kernel refuses a call
    */
   public NodeNetworks(
-      Environment environment, String nodeId, Supplier<IpAddress> address, Kernel kernel, Helpers helpers) {
+      Environment environment, String nodeId, Supplier<IpAddress> address, Kernel kernel, NetworkServices helpers) {
     this.kernel = kernel;
     this.names = new KernelNames(nodeId);
     this.helpers = helpers;
@@ -225,7 +225,7 @@ public final class NodeNetworks implements TaskNetworks {
   public String connect(ContainerEndpoint endpoint) {
     return onLoop(() -> {
       String link = KernelNames.link(endpoint.id());
-      CarriedOverlay overlay = overlays.getOrCreate(endpoint.network());
+      LocalOverlay overlay = overlays.getOrCreate(endpoint.network());
       overlay.join(KernelNames.port(link), own, link, List.of(new Leg(endpoint.addresses()).link(link, overlay.mtu())));
       return link;
     });
@@ -262,7 +262,7 @@ public final class NodeNetworks implements TaskNetworks {
   @Override
   public void release(String taskId) {
     boolean isProcess = onLoop(() -> tasks.get(taskId).flatMap(OpenTask::process).isPresent());
-    Waiting.on(work -> loop.schedule(isProcess ? FLUSH_DELAY : Duration.ZERO, work), () -> {
+    LoopCalls.on(work -> loop.schedule(isProcess ? FLUSH_DELAY : Duration.ZERO, work), () -> {
       reconciler.release(taskId);
       return null;
     });
@@ -277,12 +277,12 @@ public final class NodeNetworks implements TaskNetworks {
   public void erase() {
     requireOpen();
     // With a limit, so that a node can always leave.
-    Waiting.on(loop, () -> {
+    LoopCalls.on(loop, () -> {
       reconciler.reset();
-      Attempt.of("unpublish all ports", helpers.ports()::erase);
-      Attempt.of("remove the tunnel", tunnel::erase);
-      Attempt.of("remove all networks", () -> names.deleteAll(kernel));
-      Attempt.of("remove the way out", helpers.outside()::erase);
+      BestEffort.of("unpublish all ports", helpers.ports()::erase);
+      BestEffort.of("remove the tunnel", tunnel::erase);
+      BestEffort.of("remove all networks", () -> names.deleteAll(kernel));
+      BestEffort.of("remove the way out", helpers.outside()::erase);
       return null;
     });
   }
@@ -290,7 +290,7 @@ public final class NodeNetworks implements TaskNetworks {
   /** Runs work on the loop and waits for its result. */
   private <T> T onLoop(Supplier<T> work) {
     requireOpen();
-    return Waiting.whileOpen(CompletableFuture.supplyAsync(work, loop), () -> !closed.get());
+    return LoopCalls.whileOpen(CompletableFuture.supplyAsync(work, loop), () -> !closed.get());
   }
 
   private void requireOpen() {
@@ -303,10 +303,10 @@ public final class NodeNetworks implements TaskNetworks {
   public void close() {
     if (!closed.getAndSet(true)) {
       watch.close();
-      Waiting.on(loop, () -> {
+      LoopCalls.on(loop, () -> {
         reconciler.reset();
-        Attempt.of("end names", helpers.names()::close);
-        Attempt.of("let go of ports", helpers.ports()::close);
+        BestEffort.of("end names", helpers.names()::close);
+        BestEffort.of("let go of ports", helpers.ports()::close);
         tasks.close();
         ingress.close();
         overlays.close();
@@ -376,7 +376,7 @@ public final class NodeNetworks implements TaskNetworks {
 
     private static boolean isElsewhere(Kernel kernel, String name, String tunnel) {
       try (NetworkNamespace overlay = kernel.create(name)) {
-        return overlay.links().stream().map(Link::name).anyMatch(CarriedOverlay::isVxlan) && !overlay.leadsTo(kernel.own())
+        return overlay.links().stream().map(Link::name).anyMatch(LocalOverlay::isVxlan) && !overlay.leadsTo(kernel.own())
             && !leadsTo(overlay, kernel, tunnel);
       } catch (KernelRefusal unknown) {
         log.debug("where {} leads to is not known: {}", name, unknown.getMessage());

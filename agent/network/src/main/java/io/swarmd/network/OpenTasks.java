@@ -14,8 +14,8 @@ import io.swarmd.network.kernel.Kernel;
 import io.swarmd.network.kernel.KernelObject;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.kernel.Route;
-import io.swarmd.network.overlay.CarriedOverlay;
 import io.swarmd.network.overlay.Leg;
+import io.swarmd.network.overlay.LocalOverlay;
 import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.vip.VirtualIps;
 import java.util.ArrayList;
@@ -48,13 +48,13 @@ final class OpenTasks {
   private final KernelNames names;
   private final Overlays overlays;
   private final VirtualIps virtualIps;
-  private final Helpers helpers;
+  private final NetworkServices helpers;
   private final NamespacePool pool;
   private final Map<String, OpenTask> open = new HashMap<>();
   private ClusterNetworks state = ClusterNetworks.NOTHING;
 
   OpenTasks(
-      Kernel kernel, KernelNames names, Overlays overlays, VirtualIps virtualIps, Helpers helpers, NamespacePool pool) {
+      Kernel kernel, KernelNames names, Overlays overlays, VirtualIps virtualIps, NetworkServices helpers, NamespacePool pool) {
     this.kernel = kernel;
     this.names = names;
     this.overlays = overlays;
@@ -113,7 +113,7 @@ final class OpenTasks {
       outside = helpers.outside().attach(namespace, task);
       ports = helpers.ports().open(task, outside);
     } finally {
-      Waiting.until(answering);
+      LoopCalls.until(answering);
     }
     ProcessNetwork network = new ProcessNetwork(
         namespace.path(), helpers.names().resolvConf(task), HostsFile.lines(task, outside), ports);
@@ -124,7 +124,7 @@ final class OpenTasks {
   private void join(Task task, NetworkNamespace namespace) {
     int number = 0;
     for (NetworkAttachment attachment : RequiredNetworks.overlays(task)) {
-      CarriedOverlay overlay = overlays.getOrCreate(attachment.getNetwork());
+      LocalOverlay overlay = overlays.getOrCreate(attachment.getNetwork());
       String link = link(number++);
       List<KernelObject> wanted = new ArrayList<>(new Leg(attachment.getAddressesList()).at(link, overlay.mtu()));
       NetworkTraits.otherSubnets(attachment.getNetwork(), attachment.getAddressesList())
@@ -197,7 +197,7 @@ final class OpenTasks {
 
   /** Repairs the name service of all tasks. */
   void repair() {
-    open.values().forEach(task -> Attempt.of("compare the names of task " + task.task().getId(),
+    open.values().forEach(task -> BestEffort.of("compare the names of task " + task.task().getId(),
         () -> helpers.names().attach(task.namespace(), task.task())));
   }
 
@@ -207,8 +207,8 @@ final class OpenTasks {
    */
   void release(String taskId) {
     end(taskId);
-    Attempt.of("close the ports of task " + taskId, () -> helpers.ports().close(taskId));
-    Attempt.of("take the way out from task " + taskId, () -> helpers.outside().detach(taskId));
+    BestEffort.of("close the ports of task " + taskId, () -> helpers.ports().close(taskId));
+    BestEffort.of("take the way out from task " + taskId, () -> helpers.outside().detach(taskId));
     KernelNames.delete(kernel, names.task(taskId));
   }
 
@@ -216,7 +216,7 @@ final class OpenTasks {
     OpenTask ended = open.remove(taskId);
     if (ended != null) {
       virtualIps.remove(taskId);
-      Attempt.of("end the names of task " + taskId, () -> helpers.names().detach(taskId));
+      BestEffort.of("end the names of task " + taskId, () -> helpers.names().detach(taskId));
       ended.namespace().close();
     }
   }
@@ -225,7 +225,7 @@ final class OpenTasks {
   void sweep(Set<String> knownTaskIds) {
     Set<String> known = knownTaskIds.stream().map(names::task).collect(Collectors.toSet());
     kernel.names(names.taskPrefix()).stream().filter(name -> !known.contains(name))
-        .forEach(name -> Attempt.of("delete the namespace " + name, () -> KernelNames.delete(kernel, name)));
+        .forEach(name -> BestEffort.of("delete the namespace " + name, () -> KernelNames.delete(kernel, name)));
   }
 
   /** Reports that a task that was opened here is now running. */

@@ -6,8 +6,8 @@ import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.network.kernel.Kernel;
 import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.NetworkNamespace;
-import io.swarmd.network.overlay.CarriedOverlay;
 import io.swarmd.network.overlay.Families;
+import io.swarmd.network.overlay.LocalOverlay;
 import io.swarmd.network.overlay.OverlaySettings;
 import io.swarmd.network.overlay.Peers;
 import io.swarmd.network.overlay.Uplinks;
@@ -33,7 +33,7 @@ final class Overlays {
   private final Families families;
   private final NameService resolver;
   private final TrafficPaths paths;
-  private final Map<String, CarriedOverlay> byId = new HashMap<>();
+  private final Map<String, LocalOverlay> byId = new HashMap<>();
   private final String nodeId;
   private ClusterNetworks state = ClusterNetworks.NOTHING;
   private Optional<Uplink> tunnel = Optional.empty();
@@ -53,12 +53,12 @@ final class Overlays {
    *
    * @throws RuntimeException with a message for users when this node cannot support the network
    */
-  CarriedOverlay getOrCreate(Network network) {
+  LocalOverlay getOrCreate(Network network) {
     OverlaySettings settings = settings(network);
     if (NetworkTraits.encrypted(network) && !settings.tunnelled()) {
       throw new IllegalStateException("network " + settings.name() + " is encrypted by IPsec, which only Docker Engines can do");
     }
-    CarriedOverlay existing = byId.get(network.getId());
+    LocalOverlay existing = byId.get(network.getId());
     if (existing != null) {
       existing.settle(settings, paths.uplinks(settings));
       return existing;
@@ -84,11 +84,11 @@ final class Overlays {
     dataPort = port;
   }
 
-  private CarriedOverlay create(Network network, OverlaySettings settings) {
+  private LocalOverlay create(Network network, OverlaySettings settings) {
     Uplinks uplinks = paths.uplinks(settings);
     NetworkNamespace namespace = kernel.create(names.overlay(network.getId()));
     try {
-      CarriedOverlay created = new CarriedOverlay(namespace, families, settings, uplinks);
+      LocalOverlay created = new LocalOverlay(namespace, families, settings, uplinks);
       byId.put(network.getId(), created);
       resolver.attachNetwork(namespace, network.getId(),
           settings.gateways().stream().filter(families::know).map(LinkAddress::address).toList());
@@ -101,7 +101,7 @@ final class Overlays {
     }
   }
 
-  private void updateMembers(String networkId, CarriedOverlay overlay) {
+  private void updateMembers(String networkId, LocalOverlay overlay) {
     Optional<CarriedNetwork> network = state.members(networkId).network();
     OverlaySettings settings = network.map(known -> settings(known.getNetwork())).orElse(overlay.settings());
     Uplinks uplinks = paths.uplinks(settings);
@@ -122,7 +122,7 @@ final class Overlays {
     tunnel = paths.tunnel().uplink();
     return byId.entrySet().stream()
         .filter(each -> !sameNodes || latest.members(each.getKey()) != before.members(each.getKey()))
-        .map(each -> Attempt.of("bring network " + each.getValue().settings().name() + " up to date",
+        .map(each -> BestEffort.of("bring network " + each.getValue().settings().name() + " up to date",
             () -> updateMembers(each.getKey(), each.getValue())))
         .reduce(adopted, Boolean::logicalAnd);
   }
@@ -133,7 +133,7 @@ final class Overlays {
         .map(CarriedNetwork::getNetwork).filter(network -> !byId.containsKey(network.getId())).toList();
     Set<String> left = unknown.isEmpty() ? Set.of() : kernel.names(names.overlayPrefix());
     return unknown.stream().filter(network -> left.contains(names.overlay(network.getId())))
-        .map(network -> Attempt.of("take over network " + network.getSpec().getAnnotations().getName(), () ->
+        .map(network -> BestEffort.of("take over network " + network.getSpec().getAnnotations().getName(), () ->
             getOrCreate(network)))
         .reduce(true, Boolean::logicalAnd);
   }
@@ -142,9 +142,9 @@ final class Overlays {
    * Repairs differences between the networks and the kernel's state, and removes unused networks. Returns the number of repairs.
    */
   int repair() {
-    Attempt.of("find this node's address", paths.underlay()::refresh);
+    BestEffort.of("find this node's address", paths.underlay()::refresh);
     int mended = byId.values().stream().mapToInt(overlay ->
-        Attempt.count("mend network " + overlay.settings().name(), () -> {
+        BestEffort.count("mend network " + overlay.settings().name(), () -> {
           overlay.settle(overlay.settings(), paths.uplinks(overlay.settings()));
           return overlay.repair();
         })).sum();
@@ -154,19 +154,19 @@ final class Overlays {
   }
 
   void removeUnused() {
-    Attempt.of("give up networks that nobody here is in", () -> removeUnused(overlay -> true));
+    BestEffort.of("give up networks that nobody here is in", () -> removeUnused(overlay -> true));
   }
 
   /** Deletes unused networks that an earlier daemon left. */
   void sweep() {
     Set<String> known = byId.keySet().stream().map(names::overlay).collect(Collectors.toSet());
     kernel.names(names.overlayPrefix()).stream().filter(name -> !known.contains(name))
-        .forEach(name -> Attempt.of("look into the namespace " + name, () -> removeLeftover(name)));
+        .forEach(name -> BestEffort.of("look into the namespace " + name, () -> removeLeftover(name)));
   }
 
-  private void removeUnused(Predicate<CarriedOverlay> which) {
+  private void removeUnused(Predicate<LocalOverlay> which) {
     Set.copyOf(byId.keySet()).forEach(id -> {
-      CarriedOverlay overlay = byId.get(id);
+      LocalOverlay overlay = byId.get(id);
       if (which.test(overlay) && !overlay.isUsed()) {
         byId.remove(id);
         resolver.detachNetwork(id);
@@ -178,7 +178,7 @@ final class Overlays {
 
   private void removeLeftover(String name) {
     try (NetworkNamespace left = kernel.create(name)) {
-      if (left.read().stream().noneMatch(CarriedOverlay::leadsToSomebody)) {
+      if (left.read().stream().noneMatch(LocalOverlay::leadsToSomebody)) {
         KernelNames.delete(kernel, name);
       }
     }
@@ -195,6 +195,6 @@ final class Overlays {
   }
 
   void close() {
-    byId.values().forEach(CarriedOverlay::close);
+    byId.values().forEach(LocalOverlay::close);
   }
 }

@@ -73,7 +73,8 @@ class DirectImagesTest {
     for (int number = 1; number <= 3; number++) {
       Kernel kernel = machines.plugIn(number);
       Recorder recorder = new Recorder();
-      NodeNetworks node = machines.start(number, kernel, new Helpers(recorder, new Mesh(kernel), recorder.helpers().outside()));
+      NodeNetworks node = machines.start(number, kernel,
+          new NetworkServices(recorder, new Mesh(kernel), recorder.helpers().outside()));
       node.passImages(new NodeIdentity(credentials(machines.id(number), authority)));
       node.configure(Node.newBuilder().setId(machines.id(number))
           .addAttachments(NetworkAttachment.newBuilder().setNetwork(ingress).addAddresses(leg(number))).build());

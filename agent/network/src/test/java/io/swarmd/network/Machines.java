@@ -157,11 +157,11 @@ final class Machines implements AutoCloseable {
     return start(number, machine, recorder.helpers());
   }
 
-  NodeNetworks start(int number, Kernel machine, Helpers helpers) {
+  NodeNetworks start(int number, Kernel machine, NetworkServices helpers) {
     return start(number, machine, helpers, address(number));
   }
 
-  NodeNetworks start(int number, Kernel machine, Helpers helpers, IpAddress address) {
+  NodeNetworks start(int number, Kernel machine, NetworkServices helpers, IpAddress address) {
     return new NodeNetworks(new RealEnvironment(), id(number), () -> address, machine, helpers);
   }
 

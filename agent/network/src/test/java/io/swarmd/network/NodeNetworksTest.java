@@ -286,9 +286,9 @@ class NodeNetworksTest {
   void theNodeSaysWhosePacketRulesKeepPublishedPortsFromAnswering() {
     kernel.own().filter("table ip docker-bridges {\n  chain filter-FORWARD { }\n}\n");
     networks.close();
-    Helpers helpers = recorder.helpers();
+    NetworkServices helpers = recorder.helpers();
     NodeNetworks publishing = new NodeNetworks(new RealEnvironment(), "nodeid123", () -> ADDRESS, kernel,
-        new Helpers(helpers.names(), new Mesh(kernel), helpers.outside()));
+        new NetworkServices(helpers.names(), new Mesh(kernel), helpers.outside()));
     started.add(publishing);
 
     publishing.update(cluster().message());

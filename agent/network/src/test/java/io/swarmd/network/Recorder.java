@@ -18,8 +18,8 @@ final class Recorder implements NameService, PublishedPorts {
   private volatile Collection<LocalTask> applied = List.of();
   private volatile boolean failing;
 
-  Helpers helpers() {
-    return new Helpers(this, this, new OutsideLinks() {
+  NetworkServices helpers() {
+    return new NetworkServices(this, this, new OutsideLinks() {
 
       @Override
       public OutsideLink attach(NetworkNamespace namespace, Task task) {

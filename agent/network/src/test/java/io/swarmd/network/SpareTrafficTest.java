@@ -31,7 +31,7 @@ class SpareTrafficTest extends CarryingMachines {
   void giveAWayOut() {
     Kernel kernel = kernels.get(1);
     nodes.get(1).close();
-    nodes.put(1, machines.start(1, kernel, new Helpers(recorder, recorder, new GatewayBridge(kernel))));
+    nodes.put(1, machines.start(1, kernel, new NetworkServices(recorder, recorder, new GatewayBridge(kernel))));
   }
 
   /** Returns the node's interfaces that lead to its tasks. There is one more than there are tasks. */

@@ -100,11 +100,11 @@ abstract class TunnelMachines {
   NodeNetworks node(int number, Kernel kernel, IpAddress own, IpAddress seen, String outside) {
     kernels.put(number, kernel);
     starts.put(number, () -> {
-      Helpers helpers = recorder.helpers();
+      NetworkServices helpers = recorder.helpers();
       TunnelSettings tunnel = new TunnelSettings(
           wireGuard, TunnelSettings.USUAL_PORT, () -> outside, folder.resolve("tunnel" + number));
       NodeNetworks node = machines.start(number, kernels.get(number),
-          new Helpers(helpers.names(), helpers.ports(), helpers.outside(), helpers.listener(), tunnel), own);
+          new NetworkServices(helpers.names(), helpers.ports(), helpers.outside(), helpers.listener(), tunnel), own);
       nodes.put(number, node);
       managers.add(number, node, own, seen);
     });

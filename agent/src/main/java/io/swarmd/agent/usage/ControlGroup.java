@@ -58,7 +58,7 @@ record ControlGroup(KernelFiles files, boolean unified, Path cpu, Optional<Path>
     });
   }
 
-  /** Many kernels list no device at all, whatever a task writes. That is no figure, and not 0. */
+  /** Many kernels list no device at all, whatever a task writes. The value is then unknown, not 0. */
   private void addDisk(Path group, TaskCounters.Builder counters) {
     String devices = files.read(group.resolve(unified ? "io.stat" : "blkio.throttle.io_service_bytes_recursive"));
     sumAfter(devices, unified ? " rbytes=" : " Read ").ifPresent(counters::setDiskReadBytes);

@@ -43,7 +43,7 @@ public final class Driver implements AutoCloseable {
   private final ManagedChannel channel;
   private final Duration limit;
   private final Runnable ended;
-  private Optional<CompletableFuture<DriverAbilities>> abilities = Optional.empty();
+  private Optional<CompletableFuture<DriverCapabilities>> abilities = Optional.empty();
 
   private Driver(Path socket, Duration limit, Runnable ended) {
     this.limit = limit;
@@ -91,8 +91,8 @@ public final class Driver implements AutoCloseable {
   }
 
   /** What the driver can do. Asked once for each run of the driver. */
-  public CompletableFuture<DriverAbilities> abilities() {
-    CompletableFuture<DriverAbilities> asked;
+  public CompletableFuture<DriverCapabilities> abilities() {
+    CompletableFuture<DriverCapabilities> asked;
     synchronized (this) {
       if (abilities.isPresent()) {
         return abilities.get().copy();
@@ -101,7 +101,7 @@ public final class Driver implements AutoCloseable {
       abilities = Optional.of(asked);
     }
     channel.resetConnectBackoff();
-    DriverAbilities.ask(this).whenComplete((found, failure) -> {
+    DriverCapabilities.ask(this).whenComplete((found, failure) -> {
       if (failure == null) {
         asked.complete(found);
       } else {
@@ -116,7 +116,7 @@ public final class Driver implements AutoCloseable {
     abilities = Optional.empty();
   }
 
-  private synchronized void forget(CompletableFuture<DriverAbilities> failed) {
+  private synchronized void forget(CompletableFuture<DriverCapabilities> failed) {
     abilities = abilities.filter(known -> known != failed);
   }
 

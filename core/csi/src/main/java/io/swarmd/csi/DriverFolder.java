@@ -75,7 +75,7 @@ public final class DriverFolder implements DriverSource {
   private List<DriverEndpoint> drivers() throws IOException {
     watch(folder);
     try (Stream<Path> entries = Files.list(folder)) {
-      return entries.sorted().filter(this::isDriver).map(DriverFolder::place).toList();
+      return entries.sorted().filter(this::isDriver).map(DriverFolder::endpoint).toList();
     }
   }
 
@@ -97,7 +97,7 @@ public final class DriverFolder implements DriverSource {
     }
   }
 
-  private static DriverEndpoint place(Path driver) {
+  private static DriverEndpoint endpoint(Path driver) {
     return new DriverEndpoint(driver.getFileName().toString(), driver.resolve(SOCKET), same(driver.resolve("staged")),
         same(driver.resolve("published")));
   }

@@ -58,7 +58,7 @@ public final class NodeDrivers implements NodeStorage {
     NodeDrivers drivers = new NodeDrivers(environment.newLoop("storage"), List.copyOf(sources));
     drivers.loop.schedule(FIRST_ANSWERS, () -> drivers.firstAnswers.complete(null));
     drivers.sources.forEach(source ->
-        source.watch(places -> drivers.loop.execute(() -> drivers.found(source, places))));
+        source.watch(endpoints -> drivers.loop.execute(() -> drivers.found(source, endpoints))));
     drivers.loop.execute(drivers::checkFirstAnswers);
     return drivers;
   }
@@ -72,12 +72,12 @@ public final class NodeDrivers implements NodeStorage {
     listeners.forEach(Runnable::run);
   }
 
-  private void found(DriverSource source, List<DriverEndpoint> places) {
-    found.put(source, places);
+  private void found(DriverSource source, List<DriverEndpoint> endpoints) {
+    found.put(source, endpoints);
     Map<String, LocalDriver> now = new LinkedHashMap<>();
-    sources.stream().flatMap(each -> found.getOrDefault(each, List.of()).stream()).forEach(place ->
-        now.computeIfAbsent(DriverName.plain(place.name()), name -> Optional.ofNullable(drivers.get(name))
-            .filter(known -> known.place.equals(place)).orElseGet(() -> new LocalDriver(place))));
+    sources.stream().flatMap(each -> found.getOrDefault(each, List.of()).stream()).forEach(endpoint ->
+        now.computeIfAbsent(DriverName.plain(endpoint.name()), name -> Optional.ofNullable(drivers.get(name))
+            .filter(known -> known.endpoint.equals(endpoint)).orElseGet(() -> new LocalDriver(endpoint))));
     List<LocalDriver> gone = new ArrayList<>(drivers.values());
     gone.removeAll(now.values());
     drivers = now;
@@ -98,10 +98,10 @@ public final class NodeDrivers implements NodeStorage {
   /** One driver and what it last said of itself. Its state belongs to the loop. */
   private final class LocalDriver {
 
-    private final DriverEndpoint place;
+    private final DriverEndpoint endpoint;
     private final Driver client;
     private final VolumeMounts mounts;
-    private volatile Optional<DriverAbilities> abilities = Optional.empty();
+    private volatile Optional<DriverCapabilities> abilities = Optional.empty();
     private boolean asked;
     /** A driver that starts again quickly may answer before any question has failed. */
     private boolean ended;
@@ -109,13 +109,13 @@ public final class NodeDrivers implements NodeStorage {
     private int failures;
     private Timer again = () -> { };
 
-    LocalDriver(DriverEndpoint place) {
-      this.place = place;
-      this.client = Driver.at(place.socket(), () -> loop.execute(() -> {
+    LocalDriver(DriverEndpoint endpoint) {
+      this.endpoint = endpoint;
+      this.client = Driver.at(endpoint.socket(), () -> loop.execute(() -> {
         ended = true;
         look();
       }));
-      this.mounts = new VolumeMounts(place, client, files, ConcurrentHashMap.newKeySet());
+      this.mounts = new VolumeMounts(endpoint, client, files, ConcurrentHashMap.newKeySet());
     }
 
     /** Asks what the driver can do, until it answers. */
@@ -137,9 +137,9 @@ public final class NodeDrivers implements NodeStorage {
       }
     }
 
-    private void answered(DriverAbilities answer) {
+    private void answered(DriverCapabilities answer) {
       if (ended || failures > 0 || !abilities.equals(Optional.of(answer))) {
-        log.info("CSI plugin {} is ready", place.name());
+        log.info("CSI plugin {} is ready", endpoint.name());
         if (abilities.isPresent()) {
           mounts.confirmed().clear();
         }
@@ -152,7 +152,7 @@ public final class NodeDrivers implements NodeStorage {
 
     private void failed(Throwable failure) {
       if (failures == 0) {
-        log.info("CSI plugin {} is not ready: {}", place.name(), DriverFailure.reason(failure));
+        log.info("CSI plugin {} is not ready: {}", endpoint.name(), DriverFailure.reason(failure));
       }
       failures++;
       again.cancel();
@@ -172,8 +172,9 @@ public final class NodeDrivers implements NodeStorage {
       List<NodeCSIInfo> volumes = new ArrayList<>();
       List<String> controllers = new ArrayList<>();
       for (LocalDriver driver : drivers.values()) {
-        driver.abilities.flatMap(DriverAbilities::node).ifPresent(node -> volumes.add(info(driver.place.name(), node.info())));
-        driver.abilities.flatMap(DriverAbilities::controller).ifPresent(controller -> controllers.add(driver.place.name()));
+        driver.abilities.flatMap(DriverCapabilities::node)
+            .ifPresent(node -> volumes.add(info(driver.endpoint.name(), node.info())));
+        driver.abilities.flatMap(DriverCapabilities::controller).ifPresent(controller -> controllers.add(driver.endpoint.name()));
       }
       return new Offer(volumes, controllers);
     });

@@ -27,16 +27,16 @@ import java.util.regex.Pattern;
  * @param files runs work on files, which may block
  * @param confirmed the ids of the volumes that the driver has mounted since it last started; thread-safe
  */
-record VolumeMounts(DriverEndpoint place, Driver driver, Executor files, Set<String> confirmed) {
+record VolumeMounts(DriverEndpoint endpoint, Driver driver, Executor files, Set<String> confirmed) {
 
   private static final Pattern SAFE_ID = Pattern.compile("\\w[\\w.-]*");
 
   private SharedFolder staging(VolumeAssignment volume) {
-    return place.staging().resolve(safe(volume.getId()));
+    return endpoint.staging().resolve(safe(volume.getId()));
   }
 
   private SharedFolder target(VolumeAssignment volume) {
-    return place.published().resolve(safe(volume.getId()));
+    return endpoint.published().resolve(safe(volume.getId()));
   }
 
   private static String safe(String id) {
@@ -47,9 +47,9 @@ record VolumeMounts(DriverEndpoint place, Driver driver, Executor files, Set<Str
     return id;
   }
 
-  private CompletableFuture<DriverAbilities.OnNode> onNode() {
+  private CompletableFuture<DriverCapabilities.OnNode> onNode() {
     return driver.abilities().thenApply(abilities -> abilities.node().orElseThrow(() -> Status.UNIMPLEMENTED
-        .withDescription("CSI plugin " + place.name() + " mounts no volumes on this node").asRuntimeException()));
+        .withDescription("CSI plugin " + endpoint.name() + " mounts no volumes on this node").asRuntimeException()));
   }
 
   CompletableFuture<Path> mount(VolumeAssignment volume, Map<String, String> secrets) {
@@ -69,7 +69,7 @@ record VolumeMounts(DriverEndpoint place, Driver driver, Executor files, Set<Str
 
   private CompletableFuture<Path> mountAnew(VolumeAssignment volume, Map<String, String> secrets) {
     return onNode().thenComposeAsync(node -> {
-      makeFolder(place.published().node());
+      makeFolder(endpoint.published().node());
       return node.stages() ? stage(volume, secrets).thenApply(staged -> staging(volume).driver().toString())
           : CompletableFuture.completedFuture("");
     }, files).thenCompose(staged -> publish(volume, staged, secrets)).thenApplyAsync(published -> {
@@ -111,8 +111,8 @@ record VolumeMounts(DriverEndpoint place, Driver driver, Executor files, Set<Str
   private Path usable(VolumeAssignment volume) {
     Path target = target(volume).node();
     if (!MountTable.isMounted(target)) {
-      throw Status.FAILED_PRECONDITION.withDescription("CSI plugin " + place.name() + " mounted nothing at " + target
-          + ": if it runs in a container, mount " + place.published().node().getParent()
+      throw Status.FAILED_PRECONDITION.withDescription("CSI plugin " + endpoint.name() + " mounted nothing at " + target
+          + ": if it runs in a container, mount " + endpoint.published().node().getParent()
           + " into it at the same path, with bind-propagation=rshared").asRuntimeException();
     }
     return target;

@@ -85,9 +85,9 @@ class DriverTest {
   void tellsWhatTheDriverCanDo() throws IOException {
     try (FolderDriver running = start(FolderDriver.Settings.of("n1").withoutAttaching().withoutStaging().withVolumesMax(3));
         Driver driver = Driver.at(socket)) {
-      DriverAbilities abilities = driver.abilities().join();
+      DriverCapabilities abilities = driver.abilities().join();
 
-      assertThat(abilities.controller()).contains(new DriverAbilities.Controller(true, false));
+      assertThat(abilities.controller()).contains(new DriverCapabilities.Controller(true, false));
       assertThat(abilities.node()).hasValueSatisfying(node -> {
         assertThat(node.stages()).isFalse();
         assertThat(node.info().getNodeId()).isEqualTo("n1");
@@ -116,7 +116,7 @@ class DriverTest {
           }
         }).build().start();
     try (Driver driver = Driver.at(socket)) {
-      assertThat(driver.abilities().join().controller()).contains(DriverAbilities.Controller.NONE);
+      assertThat(driver.abilities().join().controller()).contains(DriverCapabilities.Controller.NONE);
     } finally {
       mountsOnly.shutdownNow();
       thread.shutdownGracefully();

@@ -5,7 +5,7 @@ import io.swarmd.api.v1.UsageRates;
 import java.util.function.DoubleConsumer;
 
 /**
- * What some tasks use. A figure that none of them has is NaN. Floats, since a manager keeps 90 of these for each service.
+ * What some tasks use. A value that none of them has is NaN. Floats, since a manager keeps 90 of these for each service.
  *
  * @param tasks how many tasks are summed up
  */
@@ -57,9 +57,9 @@ record Rates(int tasks, float cpus, float memoryBytes, float received, float sen
     return use.build();
   }
 
-  private static void ifKnown(float figure, DoubleConsumer set) {
-    if (!Float.isNaN(figure)) {
-      set.accept(figure);
+  private static void ifKnown(float value, DoubleConsumer set) {
+    if (!Float.isNaN(value)) {
+      set.accept(value);
     }
   }
 }

@@ -33,7 +33,7 @@ final class RecentUse implements TaskUse {
    */
   private record Sample(long clockNanos, long heardNanos, TaskCounters counters) {}
 
-  /** @param expiry how long figures count after a task's last report */
+  /** @param expiry how long metrics count after a task's last report */
   RecentUse(Environment environment, Duration expiry) {
     this.environment = environment;
     this.expiry = expiry;

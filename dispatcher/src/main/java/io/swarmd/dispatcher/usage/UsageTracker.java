@@ -33,8 +33,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Keeps the latest figures of each task, and 15 minutes of sums for each service and node (dispatch sheet, 14.2). Nodes report to
- * the leader only, so on other managers the figures expire. Thread-safe; its state belongs to one event loop.
+ * Keeps the latest metrics of each task, and 15 minutes of sums for each service and node (dispatch sheet, 14.2). Nodes report to
+ * the leader only, so on other managers the metrics expire. Thread-safe; its state belongs to one event loop.
  */
 public final class UsageTracker implements TaskUse {
 
@@ -73,7 +73,7 @@ public final class UsageTracker implements TaskUse {
     this.recent = new RecentUse(environment, EXPIRY);
   }
 
-  /** Takes a node's report. Figures of tasks that are not the node's are ignored. */
+  /** Takes a node's report. Metrics of tasks that are not the node's are ignored. */
   public CompletableFuture<ReportUsageResponse> report(String nodeId, ReportUsageRequest report) {
     return CompletableFuture.supplyAsync(() -> {
       take(nodeId, report);
@@ -121,7 +121,7 @@ public final class UsageTracker implements TaskUse {
     }
   }
 
-  /** Every figure has changed since the last step. Without figures and curves there is no timer. */
+  /** Every metric has changed since the last step. Without metrics and curves there is no timer. */
   private void step() {
     scheduled = false;
     requests.forgetExpired();

@@ -1,6 +1,6 @@
 package io.swarmd.volumes;
 
-import io.swarmd.csi.DriverAbilities.Controller;
+import io.swarmd.csi.DriverCapabilities.Controller;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

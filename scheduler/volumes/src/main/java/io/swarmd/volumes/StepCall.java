@@ -20,7 +20,7 @@ import io.swarmd.api.v1.DriverAnswer;
 import io.swarmd.api.v1.DriverCall;
 import io.swarmd.csi.ControllerCalls;
 import io.swarmd.csi.CsiConversions;
-import io.swarmd.csi.DriverAbilities.Controller;
+import io.swarmd.csi.DriverCapabilities.Controller;
 import io.swarmd.model.volume.VolumeStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;

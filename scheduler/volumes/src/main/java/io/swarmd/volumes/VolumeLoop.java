@@ -12,7 +12,7 @@ import io.swarmd.api.csi.ControllerGrpc;
 import io.swarmd.api.v1.DriverAnswer;
 import io.swarmd.api.v1.DriverCall;
 import io.swarmd.csi.ControllerCalls;
-import io.swarmd.csi.DriverAbilities.Controller;
+import io.swarmd.csi.DriverCapabilities.Controller;
 import io.swarmd.model.volume.DriverName;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;

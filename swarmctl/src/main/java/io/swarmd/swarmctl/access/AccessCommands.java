@@ -46,7 +46,7 @@ public final class AccessCommands {
             ArgumentRule.one("file missing", "apply command takes exactly 1 argument"), List.of(), AccessCommands::apply),
         Command.of("show", "Print the policy as a file for apply", "", ArgumentRule.none("show command takes no arguments"),
             List.of(), AccessCommands::show),
-        DeploymentTrial.command(),
+        AccessTestCommand.command(),
         Command.of("token", "Make a token for a program, and print its lines for the file", "<name>",
             ArgumentRule.one("name missing", "token command takes exactly 1 argument"), List.of(), AccessCommands::token),
         Command.of("whoami", "Show your name, roles and teams", "", ArgumentRule.none("whoami command takes no arguments"),
@@ -90,7 +90,7 @@ public final class AccessCommands {
     }
     warn(in, stored.getWarningsList());
     PolicyText.of(stored.getPolicy()).forEach(in.out()::println);
-    UseTable.of(stored).forEach(in.out()::println);
+    QuotaUsageTable.of(stored).forEach(in.out()::println);
   }
 
   private static void off(Invocation in) {

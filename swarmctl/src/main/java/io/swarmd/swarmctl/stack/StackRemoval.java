@@ -28,7 +28,7 @@ final class StackRemoval {
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
   private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
-  private record Doomed(String kind, Annotations annotations, Runnable removal) {
+  private record Removal(String kind, Annotations annotations, Runnable removal) {
 
     @Override
     public String toString() {
@@ -44,13 +44,13 @@ final class StackRemoval {
   }
 
   private static void remove(Invocation in, String stack) {
-    List<Doomed> found = find(in, stack);
+    List<Removal> found = find(in, stack);
     if (found.isEmpty()) {
       in.err().println("Nothing found in stack: " + stack);
       return;
     }
     List<String> faults = new ArrayList<>();
-    for (Doomed object : found) {
+    for (Removal object : found) {
       in.out().println("Removing " + object);
       in.out().flush();
       fault(in, object).ifPresent(reason -> faults.add(object + ": " + reason));
@@ -61,27 +61,27 @@ final class StackRemoval {
   }
 
   /** Returns the objects in the order in which they become free. */
-  private static List<Doomed> find(Invocation in, String stack) {
-    List<Doomed> found = new ArrayList<>();
-    StackCommands.services(in, stack).forEach(service -> found.add(new Doomed("service", service.getSpec().getAnnotations(),
+  private static List<Removal> find(Invocation in, String stack) {
+    List<Removal> found = new ArrayList<>();
+    StackCommands.services(in, stack).forEach(service -> found.add(new Removal("service", service.getSpec().getAnnotations(),
         () -> in.control().removeService(RemoveServiceRequest.newBuilder().setServiceId(service.getId()).build()))));
     in.control().listSecrets(ListSecretsRequest.newBuilder()
         .setFilters(ListSecretsRequest.Filters.newBuilder().putLabels(Stack.LABEL, stack)).build()).getSecretsList()
-        .forEach(secret -> found.add(new Doomed("secret", secret.getSpec().getAnnotations(),
+        .forEach(secret -> found.add(new Removal("secret", secret.getSpec().getAnnotations(),
             () -> in.control().removeSecret(RemoveSecretRequest.newBuilder().setSecretId(secret.getId()).build()))));
     in.control().listConfigs(ListConfigsRequest.newBuilder()
         .setFilters(ListConfigsRequest.Filters.newBuilder().putLabels(Stack.LABEL, stack)).build()).getConfigsList()
-        .forEach(config -> found.add(new Doomed("config", config.getSpec().getAnnotations(),
+        .forEach(config -> found.add(new Removal("config", config.getSpec().getAnnotations(),
             () -> in.control().removeConfig(RemoveConfigRequest.newBuilder().setConfigId(config.getId()).build()))));
     in.control().listNetworks(ListNetworksRequest.newBuilder()
         .setFilters(ListNetworksRequest.Filters.newBuilder().putLabels(Stack.LABEL, stack)).build()).getNetworksList()
-        .forEach(network -> found.add(new Doomed("network", network.getSpec().getAnnotations(),
+        .forEach(network -> found.add(new Removal("network", network.getSpec().getAnnotations(),
             () -> in.control().removeNetwork(RemoveNetworkRequest.newBuilder().setNetworkId(network.getId()).build()))));
     return found;
   }
 
   /** Removes an object, and returns why it is still there; empty when it is gone. */
-  private static Optional<String> fault(Invocation in, Doomed object) {
+  private static Optional<String> fault(Invocation in, Removal object) {
     for (long began = in.nanos();; in.sleep(LOOK_AGAIN)) {
       try {
         object.removal.run();

@@ -50,9 +50,9 @@ public final class TopCommands {
       "figures come within 20 s after a task starts or the leader changes; stock Docker Engines send none";
 
   /**
-   * A service, node or task with its figures.
+   * A service, node or task with its metrics.
    *
-   * @param tasks how many tasks should have figures
+   * @param tasks how many tasks should have metrics
    */
   private record Row<T>(T object, String name, long tasks, UsageOf usage) {
 
@@ -79,9 +79,9 @@ public final class TopCommands {
     Listing<Row<Service>> all = rates(Listing.<Row<Service>>of(2, TopCommands::id, row -> json(VisibleFields.of(row.object), row))
         .column("Name", Row::name)
         .column("Tasks", row -> Long.toString(row.tasks))
-        .column("CPU", row -> Figures.cpu(row.use(), 0))
-        .column("Memory", row -> Figures.memory(row.use(), 0)))
-        .column("Aim", TopCommands::aims)
+        .column("CPU", row -> UsageFormat.cpu(row.use(), 0))
+        .column("Memory", row -> UsageFormat.memory(row.use(), 0)))
+        .column("Aim", TopCommands::targets)
         .wide().column("ID", TopCommands::id);
     Listing<Row<Placed>> tasks = tasks(true);
     return Command.of("top", "Show the CPU, memory, network and disk that services use, or the tasks of one", "[<service ID>]",
@@ -105,8 +105,8 @@ public final class TopCommands {
         .column("Name", Row::name)
         .state("Status", row -> row.object.getStatus().getState().name())
         .column("Tasks", row -> Long.toString(row.tasks))
-        .column("CPU", row -> Figures.cpu(row.use(), row.object.getDescription().getResources().getNanoCpus()))
-        .column("Memory", row -> Figures.memory(row.use(), row.object.getDescription().getResources().getMemoryBytes())))
+        .column("CPU", row -> UsageFormat.cpu(row.use(), row.object.getDescription().getResources().getNanoCpus()))
+        .column("Memory", row -> UsageFormat.memory(row.use(), row.object.getDescription().getResources().getMemoryBytes())))
         .column("Disk Free", row -> freeDisk(row.object))
         .wide()).column("ID", TopCommands::id);
     Listing<Row<Placed>> tasks = tasks(false);
@@ -122,24 +122,24 @@ public final class TopCommands {
         });
   }
 
-  /** Each aim of a service that is scaled by load, with what a task uses as that aim counts it. */
-  private static String aims(Row<Service> row) {
+  /** Each target of a service that is scaled by load, with what a task uses as that target counts it. */
+  private static String targets(Row<Service> row) {
     ServiceSpec spec = row.object.getSpec();
-    return Scaling.of(spec).map(scaling -> scaling.aims().stream().map(aim -> {
-      boolean cpu = aim.kind() == ScalingTarget.Kind.CPU;
+    return Scaling.of(spec).map(scaling -> scaling.targets().stream().map(target -> {
+      boolean cpu = target.kind() == ScalingTarget.Kind.CPU;
       double used = cpu ? row.use().getCpus() : (double) row.use().getMemoryBytes();
-      double whole = aim.kind().whole(spec.getTask().getResources()) * row.usage.getTasks();
+      double whole = target.kind().whole(spec.getTask().getResources()) * row.usage.getTasks();
       boolean known = cpu ? row.use().hasCpus() : row.use().hasMemoryBytes();
-      return aim.text() + (known ? " (now " + Math.round(100 * used / whole) + "%)" : "");
-    }).collect(Collectors.joining(", "))).orElse(Figures.NONE);
+      return target.text() + (known ? " (now " + Math.round(100 * used / whole) + "%)" : "");
+    }).collect(Collectors.joining(", "))).orElse(UsageFormat.NONE);
   }
 
   private static Listing<Row<Placed>> tasks(boolean withNode) {
     Listing<Row<Placed>> named = Listing.<Row<Placed>>of(2, TopCommands::id, row -> json(VisibleFields.of(row.object.task), row))
         .column("Name", Row::name);
     return rates((withNode ? named.column("Node", row -> row.object.names.node(row.object.task.getNodeId())) : named)
-        .column("CPU", row -> Figures.cpu(row.use(), row.object.limits().getNanoCpus()))
-        .column("Memory", row -> Figures.memory(row.use(), row.object.limits().getMemoryBytes())))
+        .column("CPU", row -> UsageFormat.cpu(row.use(), row.object.limits().getNanoCpus()))
+        .column("Memory", row -> UsageFormat.memory(row.use(), row.object.limits().getMemoryBytes())))
         .wide().column("ID", TopCommands::id);
   }
 
@@ -148,11 +148,12 @@ public final class TopCommands {
   }
 
   private static <T> Listing<Row<T>> network(Listing<Row<T>> listing) {
-    return listing.column("Net In", row -> Figures.received(row.use())).column("Net Out", row -> Figures.sent(row.use()));
+    return listing.column("Net In", row -> UsageFormat.received(row.use())).column("Net Out", row -> UsageFormat.sent(row.use()));
   }
 
   private static <T> Listing<Row<T>> disk(Listing<Row<T>> listing) {
-    return listing.column("Disk Read", row -> Figures.read(row.use())).column("Disk Write", row -> Figures.written(row.use()));
+    return listing.column("Disk Read", row -> UsageFormat.read(row.use()))
+        .column("Disk Write", row -> UsageFormat.written(row.use()));
   }
 
   /** With an argument the rows are tasks, which have other filters and fields: the help names both. */
@@ -171,11 +172,12 @@ public final class TopCommands {
   }
 
   private static <T> void show(Invocation in, Listing<Row<T>> listing, Supplier<List<Row<T>>> rows) {
-    Comparator<Row<T>> order = Comparator.<Row<T>, UsageRates>comparing(Row::use, Figures.BUSIEST_FIRST).thenComparing(Row::name);
+    Comparator<Row<T>> order = Comparator.<Row<T>, UsageRates>comparing(Row::use, UsageFormat.BUSIEST_FIRST)
+        .thenComparing(Row::name);
     listing.show(in, () -> rows.get().stream().sorted(order).toList(), shown -> explainGaps(in, shown));
   }
 
-  /** Says why figures are missing, also for a part: a sum without some of its tasks looks like a whole one. */
+  /** Says why metrics are missing, also for a part: a sum without some of its tasks looks like a whole one. */
   private static <T> void explainGaps(Invocation in, List<Row<T>> rows) {
     long missing = rows.stream().mapToLong(row -> Math.max(0, row.tasks - row.usage.getTasks())).sum();
     if (rows.stream().noneMatch(row -> row.usage.getTasks() > 0)) {
@@ -209,7 +211,7 @@ public final class TopCommands {
         in.control().listTasks(ListTasksRequest.newBuilder().setFilters(filters.ask(in, which)).build()).getTasksList();
     Function<String, UsageOf> usage = byId(ask(in, of.setTasks(true)).getTasksList());
     Names names = new Names(in).learn(tasks);
-    // A task that should stop uses its node until it has. One on a lost node also seems to run, but has no figures.
+    // A task that should stop uses its node until it has. One on a lost node also seems to run, but has no metrics.
     List<Placed> running = tasks.stream()
         .filter(task -> (task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task))
             || (!TaskStates.terminal(task) && usage.apply(task.getId()).hasUse()))
@@ -230,15 +232,15 @@ public final class TopCommands {
   }
 
   /** What the leader left out has only its id. */
-  private static Function<String, UsageOf> byId(List<UsageOf> figures) {
-    Map<String, UsageOf> known = figures.stream().collect(Collectors.toMap(UsageOf::getId, usage -> usage));
+  private static Function<String, UsageOf> byId(List<UsageOf> metrics) {
+    Map<String, UsageOf> known = metrics.stream().collect(Collectors.toMap(UsageOf::getId, usage -> usage));
     return id -> known.getOrDefault(id, UsageOf.newBuilder().setId(id).build());
   }
 
   /** Nodes round the space down to large steps, so there is at least that much. */
   private static String freeDisk(Node node) {
     String free = node.getDescription().getEngine().getLabelsOrDefault(DiskLabels.FREE, "");
-    return DiskLabels.full(node.getDescription()).isPresent() ? "full" : free.isEmpty() ? Figures.NONE : free + "+";
+    return DiskLabels.full(node.getDescription()).isPresent() ? "full" : free.isEmpty() ? UsageFormat.NONE : free + "+";
   }
 
   private static String id(Row<?> row) {

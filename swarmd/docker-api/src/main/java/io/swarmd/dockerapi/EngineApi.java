@@ -20,7 +20,7 @@ import io.swarmd.dockerapi.image.ImageDigests;
 import io.swarmd.dockerapi.local.LocalEngine;
 import io.swarmd.dockerapi.local.Passage;
 import io.swarmd.dockerapi.local.TaskProxy;
-import io.swarmd.dockerapi.local.ViewedContainers;
+import io.swarmd.dockerapi.local.ViewerRoutes;
 import io.swarmd.dockerapi.local.WithoutEngine;
 import io.swarmd.dockerapi.log.LogRoutes;
 import io.swarmd.dockerapi.login.CallGateway;
@@ -117,7 +117,7 @@ public final class EngineApi implements AutoCloseable {
     Routes routes = new Routes();
     new SystemRoutes(program, node, viewed).routes(routes);
     new EventRoutes(events, viewed, policy::rightsOfLimited).routes(routes);
-    new ViewedContainers(viewed).routes(routes);
+    new ViewerRoutes(viewed).routes(routes);
     return withObjects(routes, managers, viewed, new BuiltImages());
   }
 

@@ -70,16 +70,17 @@ public final class CheckCommand {
     List<Port> ports =
         node.exists() && !node.isManager() ? datagrams : Stream.concat(Stream.of(managing), datagrams.stream()).toList();
 
-    show(out, List.of(OwnMachine.engine(options)));
-    show(out, OwnMachine.kernel(options));
+    show(out, List.of(LocalChecks.engine(options)));
+    show(out, LocalChecks.kernel(options));
     show(out, new Firewalls(ProgramOutput::of).check(ports));
     if (!hasNetworks && !LeaveCommand.answers(NodeSocket.in(options.stateDirectory))) {
-      show(out, OwnMachine.freePorts(ports));
+      show(out, LocalChecks.freePorts(ports));
     }
-    show(out, List.of(OwnMachine.clock(), OwnMachine.disk(options.stateDirectory)));
-    show(out, each(managers, manager -> OtherNodes.manager(manager, datagrams)));
+    show(out, List.of(LocalChecks.clock(), LocalChecks.disk(options.stateDirectory)));
+    show(out, each(managers, manager -> RemoteChecks.manager(manager, datagrams)));
     if (hasNetworks && !datagrams.isEmpty()) {
-      show(out, each(KnownPeer.all(new LinuxKernel(), node.id()), peer -> List.of(OtherNodes.peer(peer, datagrams.getFirst()))));
+      show(out, each(KnownPeer.all(new LinuxKernel(), node.id()), peer ->
+          List.of(RemoteChecks.peer(peer, datagrams.getFirst()))));
     }
     if (managers.isEmpty()) {
       out.println("No other node was checked: name a manager with --join-addr.");

@@ -5,7 +5,7 @@ import io.swarmd.identity.remote.KnownManagers;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.network.Helpers;
+import io.swarmd.network.NetworkServices;
 import io.swarmd.network.NoNetworks;
 import io.swarmd.network.NodeNetworks;
 import io.swarmd.network.kernel.Kernel;
@@ -67,7 +67,8 @@ public final class Networks {
           (besideEngine, listener) ->
               GossipMembers.start(environment, GossipMembers.EVERYWHERE, address.get(), besideEngine, listener));
       NodeNetworks begun = new NodeNetworks(environment, nodeId, address, kernel,
-          new Helpers(new NameServer(environment, nodeId), new Mesh(kernel), new GatewayBridge(kernel), Optional.of(gossip),
+          new NetworkServices(new NameServer(environment, nodeId), new Mesh(kernel), new GatewayBridge(kernel),
+              Optional.of(gossip),
               tunnelSettings(nodeId)));
       begun.whenDescriptionChanges(() -> changed.run());
       identity.ifPresent(begun::passImages);

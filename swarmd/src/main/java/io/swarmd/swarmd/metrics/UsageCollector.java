@@ -51,20 +51,20 @@ record UsageCollector(Supplier<CompletableFuture<List<MeasuredTask>>> agent, Dur
     long now = clock.get().getEpochSecond();
     return MetricSnapshots.of(
         counter("container_cpu_usage_seconds", rows, Labels.of("cpu", "total"),
-            figure(TaskCounters::hasCpuNanos, counters -> counters.getCpuNanos() / NANOS_PER_SECOND)),
+            metric(TaskCounters::hasCpuNanos, counters -> counters.getCpuNanos() / NANOS_PER_SECOND)),
         gauge("container_memory_usage_bytes", rows,
-            figure(TaskCounters::hasMemoryWithCacheBytes, TaskCounters::getMemoryWithCacheBytes)),
-        gauge("container_memory_working_set_bytes", rows, figure(TaskCounters::hasMemoryBytes, TaskCounters::getMemoryBytes)),
+            metric(TaskCounters::hasMemoryWithCacheBytes, TaskCounters::getMemoryWithCacheBytes)),
+        gauge("container_memory_working_set_bytes", rows, metric(TaskCounters::hasMemoryBytes, TaskCounters::getMemoryBytes)),
         gauge("container_spec_memory_limit_bytes", rows,
             task -> Optional.of(task.task().getSpec().getResources().getLimits().getMemoryBytes())),
         counter("container_network_receive_bytes", rows, Labels.EMPTY,
-            figure(TaskCounters::hasReceivedBytes, TaskCounters::getReceivedBytes)),
+            metric(TaskCounters::hasReceivedBytes, TaskCounters::getReceivedBytes)),
         counter("container_network_transmit_bytes", rows, Labels.EMPTY,
-            figure(TaskCounters::hasSentBytes, TaskCounters::getSentBytes)),
+            metric(TaskCounters::hasSentBytes, TaskCounters::getSentBytes)),
         counter("container_fs_reads_bytes", rows, Labels.EMPTY,
-            figure(TaskCounters::hasDiskReadBytes, TaskCounters::getDiskReadBytes)),
+            metric(TaskCounters::hasDiskReadBytes, TaskCounters::getDiskReadBytes)),
         counter("container_fs_writes_bytes", rows, Labels.EMPTY,
-            figure(TaskCounters::hasDiskWrittenBytes, TaskCounters::getDiskWrittenBytes)),
+            metric(TaskCounters::hasDiskWrittenBytes, TaskCounters::getDiskWrittenBytes)),
         gauge("container_last_seen", rows, task -> Optional.of(now)),
         gauge("container_start_time_seconds", rows, task -> task.startedAt().map(Instant::getEpochSecond)),
         freeSpace());
@@ -87,22 +87,22 @@ record UsageCollector(Supplier<CompletableFuture<List<MeasuredTask>>> agent, Dur
     return stack.isEmpty() ? labels : labels.add(LABEL + "stack_namespace", stack);
   }
 
-  private static Function<MeasuredTask, Optional<? extends Number>> figure(
+  private static Function<MeasuredTask, Optional<? extends Number>> metric(
       Predicate<TaskCounters> present, ToDoubleFunction<TaskCounters> value) {
     return task -> Optional.of(task.counters()).filter(present).map(value::applyAsDouble);
   }
 
   private static CounterSnapshot counter(
-      String name, List<Row> rows, Labels more, Function<MeasuredTask, Optional<? extends Number>> figure) {
+      String name, List<Row> rows, Labels more, Function<MeasuredTask, Optional<? extends Number>> metric) {
     CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(MetricNames.help(name + "_total"));
-    rows.forEach(row -> figure.apply(row.measured()).ifPresent(value -> counter.dataPoint(
+    rows.forEach(row -> metric.apply(row.measured()).ifPresent(value -> counter.dataPoint(
         CounterDataPointSnapshot.builder().labels(row.labels().merge(more)).value(value.doubleValue()).build())));
     return counter.build();
   }
 
-  private static GaugeSnapshot gauge(String name, List<Row> rows, Function<MeasuredTask, Optional<? extends Number>> figure) {
+  private static GaugeSnapshot gauge(String name, List<Row> rows, Function<MeasuredTask, Optional<? extends Number>> metric) {
     GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(MetricNames.help(name));
-    rows.forEach(row -> figure.apply(row.measured()).ifPresent(value -> gauge.dataPoint(
+    rows.forEach(row -> metric.apply(row.measured()).ifPresent(value -> gauge.dataPoint(
         GaugeDataPointSnapshot.builder().labels(row.labels()).value(value.doubleValue()).build())));
     return gauge.build();
   }

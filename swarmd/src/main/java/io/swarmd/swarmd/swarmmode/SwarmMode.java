@@ -15,7 +15,7 @@ import io.swarmd.swarmd.failure.FailureMessage;
 import io.swarmd.swarmd.flags.InvalidOption;
 import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.leave.LeaveCoordinator;
-import io.swarmd.swarmd.machine.StartMemory;
+import io.swarmd.swarmd.machine.StartUpMemory;
 import io.swarmd.swarmd.node.Node;
 import io.swarmd.swarmd.swarmmode.LocalNodeState.Inactive;
 import io.swarmd.swarmd.swarmmode.LocalNodeState.Locked;
@@ -124,7 +124,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
         options.check();
         Running running = new Running(Node.start(options), flags, new CompletableFuture<>());
         state = running;
-        StartMemory.giveBackAfter(running.node().ready());
+        StartUpMemory.giveBackAfter(running.node().ready());
         Thread.ofVirtual().name("node-end").start(() -> follow(running));
         return running;
       } catch (RuntimeException failure) {

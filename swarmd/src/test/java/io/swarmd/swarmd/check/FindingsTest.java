@@ -72,21 +72,21 @@ class FindingsTest {
 
   @Test
   void theLargestPacketThatPassesIsTheFix() {
-    assertThat(OtherNodes.mtu("m1", "eth0", 1500, size -> size <= 1412).fix()).startsWith("ip link set eth0 mtu 1412");
-    assertThat(OtherNodes.mtu("m1", "eth0", 1500, _ -> true).level()).isEqualTo(Level.OK);
-    assertThat(OtherNodes.mtu("m1", "eth0", 1300, _ -> true).level()).isEqualTo(Level.WARN);
+    assertThat(RemoteChecks.mtu("m1", "eth0", 1500, size -> size <= 1412).fix()).startsWith("ip link set eth0 mtu 1412");
+    assertThat(RemoteChecks.mtu("m1", "eth0", 1500, _ -> true).level()).isEqualTo(Level.OK);
+    assertThat(RemoteChecks.mtu("m1", "eth0", 1300, _ -> true).level()).isEqualTo(Level.WARN);
   }
 
   @ParameterizedTest
   @CsvSource({"9, clock", "15, manager", "21, clock"})
   void aClockOutsideTheManagersCertificateIsWrong(long now, String subject) {
-    assertThat(OtherNodes.validity(new HostAndPort("m1", 2377), Instant.ofEpochSecond(10), Instant.ofEpochSecond(20),
+    assertThat(RemoteChecks.validity(new HostAndPort("m1", 2377), Instant.ofEpochSecond(10), Instant.ofEpochSecond(20),
         Instant.ofEpochSecond(now)).subject()).isEqualTo(subject);
   }
 
   @ParameterizedTest
   @CsvSource({"ext4, 100, 1, FAIL", "ext4, 1000, 1, WARN", "tmpfs, 9000, 0, WARN", "ext4, 9000, 150, WARN", "ext4, 9000, 5, OK"})
   void aDiskMustHaveRoomAndLastAndBeQuick(String type, long freeMib, long millis, Level level) {
-    assertThat(OwnMachine.disk(Path.of("/state"), type, freeMib << 20, Duration.ofMillis(millis)).level()).isEqualTo(level);
+    assertThat(LocalChecks.disk(Path.of("/state"), type, freeMib << 20, Duration.ofMillis(millis)).level()).isEqualTo(level);
   }
 }

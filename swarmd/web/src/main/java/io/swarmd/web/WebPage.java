@@ -45,12 +45,12 @@ public final class WebPage implements AutoCloseable {
 
   private final HttpEndpoint endpoint;
   private final LiveSwarm swarm;
-  private final WebStreams visits;
+  private final WebStreams streams;
 
-  private WebPage(HttpEndpoint endpoint, LiveSwarm swarm, WebStreams visits) {
+  private WebPage(HttpEndpoint endpoint, LiveSwarm swarm, WebStreams streams) {
     this.endpoint = endpoint;
     this.swarm = swarm;
-    this.visits = visits;
+    this.streams = streams;
   }
 
   /**
@@ -80,26 +80,26 @@ public final class WebPage implements AutoCloseable {
     Managers own = new Managers(() -> manager.get().orElseThrow(
         () -> new Failure(503, "this machine is no manager now: open the page of one")));
     Managers managers = own.forUsers();
-    WebStreams visits = new WebStreams(own);
+    WebStreams streams = new WebStreams(own);
     LiveSwarm swarm = new LiveSwarm(own, JsonNodeFactory.instance.objectNode().put("host", settings.host)
         .put("changes", settings.changes).put("login", settings.access instanceof Access.Login).toString(), linger);
     Routes routes = new Routes();
     PageFiles.routes(routes);
-    new LiveRoute(swarm, visits).routes(routes);
-    new HistoryRoutes(swarm, visits).routes(routes);
+    new LiveRoute(swarm, streams).routes(routes);
+    new HistoryRoutes(swarm, streams).routes(routes);
     new WaitingRoutes(managers).routes(routes);
     new UsageRoute(managers).routes(routes);
     new VersionRoutes(managers).routes(routes);
     new SlotRoutes(managers).routes(routes);
-    new LogRoute(managers, visits).routes(routes);
+    new LogRoute(managers, streams).routes(routes);
     if (settings.changes) {
       new ChangeRoutes(managers).routes(routes);
       new SlotRoutes(managers).changes(routes);
     }
-    Handler accessFilter = AccessControl.accessFilter(settings.access, settings.isSecure(), routes, own, visits);
+    Handler accessFilter = AccessControl.accessFilter(settings.access, settings.isSecure(), routes, own, streams);
     routes.withHeads();
     return new WebPage(HttpEndpoint.start("the web page", List.of(settings.listener), routes, Map.of(), LIMITS,
-        accessFilter), swarm, visits);
+        accessFilter), swarm, streams);
   }
 
   public int port() {
@@ -110,7 +110,7 @@ public final class WebPage implements AutoCloseable {
   public void close() {
     swarm.close();
     endpoint.close();
-    visits.close();
+    streams.close();
   }
 
   /** Serves the files of the page. Browsers that have the current version get {@code 304 Not Modified}. */

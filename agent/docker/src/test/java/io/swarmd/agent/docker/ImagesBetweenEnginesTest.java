@@ -210,7 +210,7 @@ class ImagesBetweenEnginesTest {
     EngineImage.importInto(ENGINES.get("a"));
     build("a", EngineImage.NAME, "chained:1", BIG);
     ImageDescription image = nodes.describe("a", "chained:1", false);
-    Blob layer = new Manifest(image.getMediaType(), image.getManifest().toStringUtf8()).parts().getLast();
+    Blob layer = new Manifest(image.getMediaType(), image.getManifest().toStringUtf8()).blobs().getLast();
     ImagePermit.Builder permit =
         ImagePermit.newBuilder().setImageDigest(image.getDigest()).setPermit(ByteString.copyFromUtf8("c"));
     assertThatThrownBy(() -> nodes.ask("b", ImageCall.newBuilder().setPermit(permit).build()))

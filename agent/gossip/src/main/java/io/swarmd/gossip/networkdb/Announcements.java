@@ -2,7 +2,7 @@ package io.swarmd.gossip.networkdb;
 
 import io.swarmd.gossip.AnnouncedNetwork;
 import io.swarmd.gossip.Endpoint;
-import io.swarmd.gossip.networkdb.Announced.Step;
+import io.swarmd.gossip.networkdb.AnnouncedEndpoint.Step;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.address.IpAddress;
@@ -26,7 +26,7 @@ final class Announcements {
   private final OwnRows rows;
   private final String network;
   private final Consumer<String> finished;
-  private final Map<String, Announced> known = new HashMap<>();
+  private final Map<String, AnnouncedEndpoint> known = new HashMap<>();
   private final Set<String> draining = new HashSet<>();
   private AnnouncedNetwork wanted = NOTHING;
   private boolean ready;
@@ -101,7 +101,7 @@ final class Announcements {
   }
 
   private void end(String id) {
-    Announced announced = known.get(id);
+    AnnouncedEndpoint announced = known.get(id);
     if (announced == null) {
       return;
     }
@@ -115,7 +115,7 @@ final class Announcements {
       case DELETE, REPLACE -> delete(id);
     }
     if (next.isEmpty() && step != Step.DELETE && draining.add(id)) {
-      loop.schedule(Announced.DRAINING, () -> {
+      loop.schedule(AnnouncedEndpoint.DRAINING, () -> {
         draining.remove(id);
         update(Set.of(id));
       });

@@ -27,27 +27,27 @@ final class OwnRows {
   }
 
   /** Writes the peer before the record, so that the address is reachable before its name resolves. */
-  Announced create(String network, String id, Endpoint endpoint) {
-    Announced announced = new Announced(key(network, id), endpoint, environment.monotonicNanos());
+  AnnouncedEndpoint create(String network, String id, Endpoint endpoint) {
+    AnnouncedEndpoint announced = new AnnouncedEndpoint(key(network, id), endpoint, environment.monotonicNanos());
     write(network, new RowId(Records.PEERS, announced.key()), TableEvent.Type.CREATE, Records.write(endpoint.peer()));
     writeRecord(network, announced, TableEvent.Type.CREATE);
     return announced;
   }
 
-  Announced addRecord(String network, Announced known, Endpoint wanted) {
-    Announced announced = new Announced(known.key(), wanted, environment.monotonicNanos());
+  AnnouncedEndpoint addRecord(String network, AnnouncedEndpoint known, Endpoint wanted) {
+    AnnouncedEndpoint announced = new AnnouncedEndpoint(known.key(), wanted, environment.monotonicNanos());
     writeRecord(network, announced, TableEvent.Type.CREATE);
     return announced;
   }
 
-  Announced disable(String network, Announced known) {
+  AnnouncedEndpoint disable(String network, AnnouncedEndpoint known) {
     Endpoint disabled = new Endpoint(known.endpoint().peer(), known.endpoint().record().map(record -> record.disable()));
-    Announced announced = new Announced(known.key(), disabled, environment.monotonicNanos());
+    AnnouncedEndpoint announced = new AnnouncedEndpoint(known.key(), disabled, environment.monotonicNanos());
     writeRecord(network, announced, TableEvent.Type.UPDATE);
     return announced;
   }
 
-  void delete(String network, Announced known) {
+  void delete(String network, AnnouncedEndpoint known) {
     delete(network, new RowId(Records.ENDPOINTS, known.key()));
     delete(network, new RowId(Records.PEERS, known.key()));
   }
@@ -60,7 +60,7 @@ final class OwnRows {
     });
   }
 
-  private void writeRecord(String network, Announced announced, TableEvent.Type change) {
+  private void writeRecord(String network, AnnouncedEndpoint announced, TableEvent.Type change) {
     announced.endpoint().record().ifPresent(record -> write(network, new RowId(Records.ENDPOINTS, announced.key()), change,
         Records.write(record, announced.endpoint().peer().address())));
   }

@@ -44,7 +44,7 @@ public final class DirectImages {
 
   private final NodeSockets sockets;
   private final NodeIdentity identity;
-  private final Map<ByteString, Permitted> permits = new Recent<>(MAX_PERMITS);
+  private final Map<ByteString, Permitted> permits = new LruCache<>(MAX_PERMITS);
   private final Semaphore room = new Semaphore(MAX_CONNECTIONS);
   private Optional<ServerSocketChannel> listener = Optional.empty();
 
@@ -139,7 +139,7 @@ public final class DirectImages {
       tls.startHandshake();
       String reader = nodeId(tls);
       ReadImageRequest wanted = ReadImageRequest.parseDelimitedFrom(tls.getInputStream());
-      Blocks.Output answer = new Blocks.Output(tls.getOutputStream());
+      BlobFraming.Output answer = new BlobFraming.Output(tls.getOutputStream());
       require(reader, wanted).answer(ImageCall.newBuilder().setRead(wanted).build(), answer);
       answer.end();
     } catch (IOException | RuntimeException failure) {

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads images from the nodes that have them. What does not come directly comes through a manager, also the rest of a part that
+ * Reads images from the nodes that have them. What does not come directly comes through a manager, also the rest of a blob that
  * broke off.
  */
 final class DirectReader implements ClusterImages {
@@ -41,7 +41,7 @@ final class DirectReader implements ClusterImages {
   private final NodeIdentity identity;
   private final ClusterImages throughManagers;
   /** The nodes that the leader named, by the permit for each. */
-  private final Map<ByteString, ImageSource> sources = new Recent<>(MAX_SOURCES);
+  private final Map<ByteString, ImageSource> sources = new LruCache<>(MAX_SOURCES);
 
   DirectReader(NodeSockets sockets, NodeIdentity identity, ClusterImages throughManagers) {
     this.sockets = sockets;
@@ -100,14 +100,14 @@ final class DirectReader implements ClusterImages {
       }
       tls.setSoTimeout(SILENCE_MILLIS);
       request.writeDelimitedTo(tls.getOutputStream());
-      return new Blocks.Input(tls.getInputStream(), connection);
+      return new BlobFraming.Input(tls.getInputStream(), connection);
     } catch (IOException | RuntimeException failure) {
       connection.close();
       throw failure;
     }
   }
 
-  /** A part of an image that goes on by another way when one breaks off. */
+  /** A blob of an image that goes on by another way when one breaks off. */
   private final class Continued extends InputStream {
 
     private final ReadImageRequest request;

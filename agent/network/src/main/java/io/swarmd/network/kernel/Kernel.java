@@ -11,7 +11,7 @@ import java.util.Set;
 public interface Kernel {
 
   /** Tests what this machine supports, in a temporary namespace. */
-  Abilities abilities();
+  KernelCapabilities abilities();
 
   /** Returns the namespace of this process: the node's own network. All callers share it, and closing it has no effect. */
   NetworkNamespace own();

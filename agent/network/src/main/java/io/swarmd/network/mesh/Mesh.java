@@ -39,7 +39,7 @@ public final class Mesh implements PublishedPorts {
 
   private final ReservedPorts reservedPorts;
   private final HostPorts hostPorts;
-  private final WrittenRules rules;
+  private final RuleWriter rules;
   private final MeshRouting routing;
   private final ReachedTasks reached;
   private final SteadySenders senders;
@@ -56,7 +56,7 @@ public final class Mesh implements PublishedPorts {
   public Mesh(Kernel kernel) {
     NetworkNamespace node = kernel.own();
     this.reservedPorts = new ReservedPorts(node, new LoopbackProxy(node, Executors.newVirtualThreadPerTaskExecutor())::serve);
-    this.rules = new WrittenRules(node);
+    this.rules = new RuleWriter(node);
     this.hostPorts = new HostPorts(reservedPorts, rules.earlier());
     this.routing = new MeshRouting(node);
     this.reached = new ReachedTasks(node);

@@ -38,12 +38,12 @@ final class Interception {
    *
    * @param former the port of an earlier daemon, which clients may still use
    */
-  static Listening listen(NetworkNamespace namespace, OptionalInt former) {
+  static QuerySockets listen(NetworkNamespace namespace, OptionalInt former) {
     IntStream ports = IntStream.concat(former.stream(), IntStream.range(FIRST_PORT, FIRST_PORT + TRIES));
     KernelRefusal last = null;
     for (int port : ports.toArray()) {
       try {
-        return Listening.open(namespace, new InetSocketAddress(ADDRESS, port));
+        return QuerySockets.open(namespace, new InetSocketAddress(ADDRESS, port));
       } catch (KernelRefusal taken) {
         last = taken;
       }
@@ -52,12 +52,12 @@ final class Interception {
   }
 
   /** Writes the rules. They replace those of an earlier daemon. */
-  static void redirect(NetworkNamespace namespace, Listening listening) {
+  static void redirect(NetworkNamespace namespace, QuerySockets listening) {
     namespace.filter(rules(listening.address().getPort()).replacing());
   }
 
   /** Restores the rules if they were removed. */
-  static void repair(NetworkNamespace namespace, Listening listening) {
+  static void repair(NetworkNamespace namespace, QuerySockets listening) {
     if (!formerPort(namespace).equals(OptionalInt.of(listening.address().getPort()))) {
       namespace.filter(rules(listening.address().getPort()).replacing());
     }

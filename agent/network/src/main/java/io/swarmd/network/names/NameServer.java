@@ -50,7 +50,7 @@ public final class NameServer implements NameService {
    * @param quota limits the queries of the task itself
    * @param relayed limits the queries that its Docker Engine forwards, which must not go back to the Engine
    */
-  private record Attached(NetworkNamespace namespace, Listening listening, QueryContext context, QueryQuota quota,
+  private record Attached(NetworkNamespace namespace, QuerySockets listening, QueryContext context, QueryQuota quota,
       QueryQuota relayed) {}
 
   private final Environment environment;
@@ -58,12 +58,12 @@ public final class NameServer implements NameService {
   private final Supplier<List<InetSocketAddress>> servers;
   private final SavedNames savedNames;
   private final ChangeSignal changeSignal = new ChangeSignal();
-  private final Answering answering;
+  private final QueryHandler answering;
   private final Receiver receiver = new Receiver();
   private final Containers containers;
   private final Map<String, Attached> tasks = new ConcurrentHashMap<>();
   /** Namespaces whose queries are already redirected here, but which have no task yet. */
-  private final Map<NetworkNamespace, Listening> prepared = new ConcurrentHashMap<>();
+  private final Map<NetworkNamespace, QuerySockets> prepared = new ConcurrentHashMap<>();
   private final Set<String> ready = ConcurrentHashMap.newKeySet();
 
   /** @param nodeId the node whose tasks are served */
@@ -81,7 +81,7 @@ public final class NameServer implements NameService {
     this.machine = machine;
     this.servers = servers;
     this.savedNames = savedNames;
-    this.answering = new Answering(environment, changeSignal);
+    this.answering = new QueryHandler(environment, changeSignal);
     this.containers = new Containers(answering, receiver);
     answering.update(savedNames.load());
   }
@@ -120,7 +120,7 @@ public final class NameServer implements NameService {
   }
 
   private Attached begin(NetworkNamespace namespace, Task task) {
-    Listening listening = prepared.remove(namespace);
+    QuerySockets listening = prepared.remove(namespace);
     if (listening == null) {
       OptionalInt earlierPort = Interception.formerPort(namespace);
       if (earlierPort.isPresent()) {
@@ -137,8 +137,8 @@ public final class NameServer implements NameService {
   }
 
   /** Redirects a namespace's queries to new sockets. The queries wait there until a responder reads them. */
-  private Listening listen(NetworkNamespace namespace, OptionalInt earlierPort) {
-    Listening listening = Interception.listen(namespace, earlierPort);
+  private QuerySockets listen(NetworkNamespace namespace, OptionalInt earlierPort) {
+    QuerySockets listening = Interception.listen(namespace, earlierPort);
     try {
       Interception.redirect(namespace, listening);
       return listening;
@@ -294,11 +294,11 @@ public final class NameServer implements NameService {
     private static final String ANY_IPV4 = "0.0.0.0";
     private static final String ANY = "::";
 
-    private final Answering answering;
+    private final QueryHandler answering;
     private final Receiver receiver;
-    private final Map<String, Listening> networks = new ConcurrentHashMap<>();
+    private final Map<String, QuerySockets> networks = new ConcurrentHashMap<>();
 
-    Containers(Answering answering, Receiver receiver) {
+    Containers(QueryHandler answering, Receiver receiver) {
       this.answering = answering;
       this.receiver = receiver;
     }
@@ -314,7 +314,7 @@ public final class NameServer implements NameService {
         if (known != null) {
           receiver.close(known.channels());
         }
-        Listening listening = Listening.open(overlay, all);
+        QuerySockets listening = QuerySockets.open(overlay, all);
         new Responder(answering, who).open(listening, receiver);
         return listening;
       });

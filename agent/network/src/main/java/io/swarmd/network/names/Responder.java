@@ -29,18 +29,18 @@ final class Responder {
   /** The most open connections. Further ones are closed, and the client will try again. */
   private static final int CONNECTIONS = 64;
 
-  private final Answering answering;
+  private final QueryHandler answering;
   private final Function<InetAddress, QuerySource> clients;
   private final Semaphore connections = new Semaphore(CONNECTIONS);
   private final ByteBuffer packet = ByteBuffer.allocate(Answer.LONGEST_PACKET);
 
   /** @param clients finds the client for an IP address */
-  Responder(Answering answering, Function<InetAddress, QuerySource> clients) {
+  Responder(QueryHandler answering, Function<InetAddress, QuerySource> clients) {
     this.answering = answering;
     this.clients = clients;
   }
 
-  void open(Listening listening, Receiver receiver) {
+  void open(QuerySockets listening, Receiver receiver) {
     receiver.add(listening.packets(), SelectionKey.OP_READ, () -> take(listening.packets()));
     receiver.add(listening.connections(), SelectionKey.OP_ACCEPT, () -> accept(listening.connections()));
   }

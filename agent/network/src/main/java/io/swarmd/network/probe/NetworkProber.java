@@ -41,7 +41,7 @@ public final class NetworkProber {
   }
 
   /**
-   * Tests the way to each target; blocks for a few seconds.
+   * Tests the path to each target; blocks for a few seconds.
    *
    * @param namespace the task's own
    * @throws IllegalStateException if the task is not in the network, a target is outside it, or too many tests run

@@ -3,7 +3,7 @@ package io.swarmd.network.probe;
 import io.swarmd.api.v1.ProbeAnswer;
 
 /**
- * What is known about the way to one target, which decides what to send next: a small packet until one is answered, then one of
+ * What is known about the path to one target, which decides what to send next: a small packet until one is answered, then one of
  * the largest size.
  *
  * @param tries how many packets of the current size were sent

@@ -31,7 +31,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One test of the ways from a namespace to several targets. It sends datagrams to ports where nobody listens, which any kernel
+ * One test of the paths from a namespace to several targets. It sends datagrams to ports where nobody listens, which any kernel
  * answers with "port unreachable". The calling thread serves all sockets.
  */
 final class ProbeRun implements AutoCloseable {
@@ -62,8 +62,8 @@ final class ProbeRun implements AutoCloseable {
   private final int mtu;
   private final long began;
   private final Selector selector;
-  private final List<Way> ways = new ArrayList<>();
-  private final PriorityQueue<Way> open = new PriorityQueue<>(Comparator.comparing((Way way) -> way.due));
+  private final List<ProbedPath> paths = new ArrayList<>();
+  private final PriorityQueue<ProbedPath> open = new PriorityQueue<>(Comparator.comparing((ProbedPath path) -> path.due));
 
   /** @param mtu the size of the largest packet that the namespace may send in the network */
   ProbeRun(Environment environment, NetworkNamespace namespace, int mtu) throws IOException {
@@ -80,9 +80,9 @@ final class ProbeRun implements AutoCloseable {
 
   /** Uses a random order, so that nodes which run a test at the same time do not all send to the same target. */
   List<ProbeAnswer> test(Map<ProbeTarget, IpAddress> targets) throws IOException {
-    targets.forEach((target, address) -> ways.add(new Way(address, PathProbe.of(target.getTaskId()))));
-    Collections.shuffle(ways, Random.from(environment.random()));
-    Iterator<Way> waiting = ways.iterator();
+    targets.forEach((target, address) -> paths.add(new ProbedPath(address, PathProbe.of(target.getTaskId()))));
+    Collections.shuffle(paths, Random.from(environment.random()));
+    Iterator<ProbedPath> waiting = paths.iterator();
     Duration pausedUntil = Duration.ZERO;
     while (waiting.hasNext() || !open.isEmpty()) {
       while (waiting.hasNext() && open.size() < MAX_OPEN) {
@@ -95,17 +95,17 @@ final class ProbeRun implements AutoCloseable {
         pausedUntil = elapsed().plus(PAUSE);
       }
     }
-    return ways.stream().map(way -> way.test.result()).toList();
+    return paths.stream().map(path -> path.test.result()).toList();
   }
 
   @Override
   public void close() throws IOException {
-    ways.forEach(Way::close);
+    paths.forEach(ProbedPath::close);
     selector.close();
   }
 
-  /** The test of the way to one target, with its sockets. */
-  private final class Way {
+  /** The test of the path to one target, with its sockets. */
+  private final class ProbedPath {
 
     private final IpAddress address;
     private PathProbe test;
@@ -115,7 +115,7 @@ final class ProbeRun implements AutoCloseable {
     private Optional<DatagramChannel> datagrams = Optional.empty();
     private Optional<SocketChannel> connection = Optional.empty();
 
-    Way(IpAddress address, PathProbe test) {
+    ProbedPath(IpAddress address, PathProbe test) {
       this.address = address;
       this.test = test;
     }

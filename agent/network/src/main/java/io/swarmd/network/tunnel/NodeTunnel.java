@@ -65,7 +65,7 @@ public final class NodeTunnel implements AutoCloseable {
   private final LastReport lastReport;
   private Optional<NetworkNamespace> inside = Optional.empty();
   private Optional<TunnelPeers> peers = Optional.empty();
-  private AnswerWatch answers = new AnswerWatch(Set.of());
+  private ReachabilityDetector answers = new ReachabilityDetector(Set.of());
   private Optional<IpAddress> address = Optional.empty();
   private Optional<Uplink> uplink = Optional.empty();
   private ClusterNetworks state = ClusterNetworks.NOTHING;
@@ -137,7 +137,7 @@ public final class NodeTunnel implements AutoCloseable {
 
   /** Continues with what an earlier daemon knew. */
   private void takeOver(NetworkNamespace place, PublicKey key) {
-    answers = new AnswerWatch(lastReport.unreachable(key));
+    answers = new ReachabilityDetector(lastReport.unreachable(key));
     address = address.or(() -> place.read().stream().filter(LinkAddress.class::isInstance)
         .map(held -> ((LinkAddress) held).address()).findFirst());
   }

@@ -18,8 +18,8 @@ public final class FakeKernel implements Kernel {
   private final Set<FakeNamespace> nameless = ConcurrentHashMap.newKeySet();
 
   @Override
-  public Abilities abilities() {
-    return new Abilities(List.of());
+  public KernelCapabilities abilities() {
+    return new KernelCapabilities(List.of());
   }
 
   public FakeKernel() {

@@ -8,7 +8,7 @@ import java.util.Set;
 public record MachineKernel(NetworkNamespace own, Kernel kernel) implements Kernel {
 
   @Override
-  public Abilities abilities() {
+  public KernelCapabilities abilities() {
     return kernel.abilities();
   }
 

@@ -10,7 +10,7 @@ import io.swarmd.network.kernel.Forwarding;
 import io.swarmd.network.kernel.KernelObject;
 import io.swarmd.network.kernel.MacAddress;
 import io.swarmd.network.kernel.Neighbour;
-import io.swarmd.network.overlay.CarriedOverlay.ReachedPeers;
+import io.swarmd.network.overlay.LocalOverlay.ReachedPeers;
 import io.swarmd.network.overlay.Peers.TunnelUse;
 import io.swarmd.network.state.ClusterNetworks;
 import java.util.HashSet;

@@ -69,7 +69,7 @@ public record QuotaUse(long nanoCpus, long memoryBytes, long tasks) {
   }
 
   /**
-   * Why a team that uses this much has no room for more, such as {@code team shop: 8 of 8 CPUs used}. The figures come first, as
+   * Why a team that uses this much has no room for more, such as {@code team shop: 8 of 8 CPUs used}. The numbers come first, as
    * docker shows 30 characters. What needs nothing more fits also into a quota that has shrunk.
    */
   public Optional<String> refusal(Team team, QuotaUse more) {

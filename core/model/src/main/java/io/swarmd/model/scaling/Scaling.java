@@ -15,10 +15,10 @@ import java.util.Optional;
  * How a service is scaled by load, as its labels say it (orchestration sheet, 22.1): ours, or those of the helper
  * docker-swarm-autoscaler.
  *
- * @param aims one or two
+ * @param targets one or two
  * @param ofHelper whether a helper may be there that does the same
  */
-public record Scaling(List<ScalingTarget> aims, long min, long max, boolean ofHelper) {
+public record Scaling(List<ScalingTarget> targets, long min, long max, boolean ofHelper) {
 
   public static final String MIN = "swarmd.scale.min";
   public static final String MAX = "swarmd.scale.max";
@@ -29,7 +29,7 @@ public record Scaling(List<ScalingTarget> aims, long min, long max, boolean ofHe
   private static final String HELPER = "swarm.autoscaler";
   private static final String HELPER_MIN = "swarm.autoscaler.minimum";
   private static final String HELPER_MAX = "swarm.autoscaler.maximum";
-  private static final ScalingTarget HELPER_AIM = new ScalingTarget(ScalingTarget.Kind.CPU, 70);
+  private static final ScalingTarget HELPER_TARGET = new ScalingTarget(ScalingTarget.Kind.CPU, 70);
   private static final int MOST_TASKS = 1_000_000;
   /** A task may use many times what it reserves. */
   private static final int MOST_PERCENT = 10_000;
@@ -93,8 +93,8 @@ public record Scaling(List<ScalingTarget> aims, long min, long max, boolean ofHe
     if (Schedule.isSet(service)) {
       throw new InvalidLabelException(named, "a service that runs by a schedule cannot be scaled by load");
     }
-    List<ScalingTarget> aims = helper ? List.of(HELPER_AIM) : aims(spec);
-    if (aims.isEmpty()) {
+    List<ScalingTarget> targets = helper ? List.of(HELPER_TARGET) : targets(spec);
+    if (targets.isEmpty()) {
       throw new InvalidLabelException(named, "there is no label " + ScalingTarget.Kind.CPU.label() + " or "
           + ScalingTarget.Kind.MEMORY.label()
           + " with the aim in percent, such as 70");
@@ -109,12 +109,12 @@ public record Scaling(List<ScalingTarget> aims, long min, long max, boolean ofHe
     if (min > max) {
       throw new InvalidLabelException(least, min + " is more than " + most + ", which is " + max);
     }
-    return new Scaling(aims, min, max, helper);
+    return new Scaling(targets, min, max, helper);
   }
 
-  private static List<ScalingTarget> aims(ServiceSpec spec) {
+  private static List<ScalingTarget> targets(ServiceSpec spec) {
     ResourceRequirements resources = spec.getTask().getResources();
-    List<ScalingTarget> aims = new ArrayList<>();
+    List<ScalingTarget> targets = new ArrayList<>();
     for (ScalingTarget.Kind kind : ScalingTarget.Kind.values()) {
       if (spec.getAnnotations().containsLabels(kind.label())) {
         int percent = number(spec.getAnnotations(), kind.label(), " *%?", MOST_PERCENT);
@@ -129,10 +129,10 @@ public record Scaling(List<ScalingTarget> aims, long min, long max, boolean ofHe
               "the service would never grow, as the limit keeps a task from using a tenth more"
               + " than " + percent + "%: aim at " + highest + " at most, or raise the limit");
         }
-        aims.add(new ScalingTarget(kind, percent));
+        targets.add(new ScalingTarget(kind, percent));
       }
     }
-    return List.copyOf(aims);
+    return List.copyOf(targets);
   }
 
   /** @param unit a pattern for what may follow the number */

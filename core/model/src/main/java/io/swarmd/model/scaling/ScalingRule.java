@@ -15,7 +15,7 @@ public final class ScalingRule {
   public static final Duration PERIOD = Duration.ofSeconds(15);
   /** What a task uses while it starts says nothing of the load. */
   public static final Duration WARM_UP = Duration.ofSeconds(30);
-  /** How far the use may be from the aim, as a share of the aim. */
+  /** How far the use may be from the target, as a share of the target. */
   static final double TOLERANCE = 0.1;
 
   private static final Duration SHRINK_WINDOW = Duration.ofMinutes(5);
@@ -54,14 +54,14 @@ public final class ScalingRule {
   /**
    * Decides for a service that has at least one task.
    *
-   * @param loads one for each aim
+   * @param loads one for each target
    * @param updating whether an update runs or is paused
    */
   public static Decision decide(Scaling scaling, long present, List<Load> loads, boolean updating, Memory before, Instant now) {
     // A count that is new to this leader stands for five minutes, like an answer: it was set by hand, or by the leader before.
     Memory known = before.count == present ? before : new Memory(present, List.of(new Count(now, present)), List.of());
     Answer answer = loads.stream().map(load -> new Answer(load, needed(load, present)))
-        .max(Comparator.comparingLong(Answer::tasks).thenComparingDouble(one -> one.load.percent() / one.load.aim().percent()))
+        .max(Comparator.comparingLong(Answer::tasks).thenComparingDouble(one -> one.load.percent() / one.load.target().percent()))
         .orElseThrow();
     List<Count> answers = plus(recent(known.answers, SHRINK_WINDOW, now), new Count(now, answer.tasks));
     List<Count> grownFrom = recent(known.grownFrom, GROWTH_WINDOW, now);
@@ -75,13 +75,13 @@ public final class ScalingRule {
     }
     long count = scaling.bounded(wanted);
     return new Decision(count, reason(scaling, answer, present, count, updating),
-        scaling.bounded(present) == present ? answer.load.aim().kind().cause() : Cause.BOUNDS, answer.load.percent(),
+        scaling.bounded(present) == present ? answer.load.target().kind().cause() : Cause.BOUNDS, answer.load.percent(),
         new Memory(count, answers, count > present ? plus(grownFrom, new Count(now, present)) : grownFrom));
   }
 
-  /** Where figures are missing, each direction assumes what makes its step smaller; but silence must not stop growth. */
+  /** Where metrics are missing, each direction assumes what makes its step smaller; but silence must not stop growth. */
   private static long needed(Load load, long present) {
-    double ratio = load.percent() / load.aim().percent();
+    double ratio = load.percent() / load.target().percent();
     if (load.measured() == 0 || Math.abs(ratio - 1) <= TOLERANCE) {
       return present;
     }
@@ -97,7 +97,7 @@ public final class ScalingRule {
   }
 
   private static Reason reason(Scaling scaling, Answer answer, long present, long count, boolean updating) {
-    double ratio = answer.load.percent() / answer.load.aim().percent();
+    double ratio = answer.load.percent() / answer.load.target().percent();
     if (answer.load.measured() == 0) {
       return Reason.NO_FIGURES;
     }

@@ -13,12 +13,12 @@ public final class ScalingText {
 
   /** Such as {@code 2 to 20 tasks at CPU 70%}. */
   public static String rule(Scaling scaling) {
-    return scaling.min() + " to " + tasks(scaling.max()) + " at " + aims(scaling);
+    return scaling.min() + " to " + tasks(scaling.max()) + " at " + targets(scaling);
   }
 
   /** Such as {@code CPU 70%, memory 80%}. */
-  public static String aims(Scaling scaling) {
-    return scaling.aims().stream().map(ScalingTarget::text).collect(Collectors.joining(", "));
+  public static String targets(Scaling scaling) {
+    return scaling.targets().stream().map(ScalingTarget::text).collect(Collectors.joining(", "));
   }
 
   /** Empty for a service without labels for scaling. */

@@ -8,16 +8,16 @@ import java.util.Optional;
 public interface TaskUse {
 
   /**
-   * A figure that was not measured is NaN.
+   * A value that was not measured is NaN.
    *
    * @param cpus 1 is one processor
    */
   record Use(double cpus, double memoryBytes) {}
 
   /**
-   * The mean of the last 30 s or so; empty if the task has no recent figures.
+   * The mean of the last 30 s or so; empty if the task has no recent values.
    *
-   * @param within older figures are left out
+   * @param within older values are left out
    */
   Optional<Use> of(String taskId, Duration within);
 }

@@ -15,22 +15,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A control loop that looks at one key after the other and writes what it lacks. A subclass says in {@link #changed} which keys a
- * change touches. In {@link #reconcile} it decides from the state alone, whatever asked for the look, and writes nothing when
- * nothing is lacking. These rules are the same for every loop (design notes, D1):
+ * A control loop that reconciles one key at a time. In {@link #changed} a subclass enqueues the keys that a change affects. In
+ * {@link #reconcile} it decides from the state alone, whatever enqueued the key, and writes nothing if the state is already
+ * right. These rules are the same for every loop (design notes, D1):
  *
  * <ol>
- *   <li>A key with a unit in flight is left alone. If a change asks for it meanwhile, it is looked at after its last outcome.
- *   <li>All changes of a commit are noted before the first look. Keys are looked at in the order in which they were asked for.
- *   <li>A key has one timer. The earliest time counts, and a look at the key cancels it.
- *   <li>If a unit was not written, its key is looked at again: after a conflict or an unknown outcome in 10 ms, then in 20 ms and
- *       so on up to 100 ms; after a refusal in 10 s, up to 10 min. If a change asked for the key meanwhile, there is no pause.
- *   <li>{@link #settled} is called before the next look.
- *   <li>While 4,000 units are in flight there are no looks. They go on once half of these units are done.
+ *   <li>A key with a unit in flight waits. If a change enqueues it meanwhile, it is reconciled after its last outcome.
+ *   <li>All changes of a commit are handled before any key is reconciled. Keys are reconciled in queue order.
+ *   <li>A key has one timer. The earliest time counts, and reconciling the key cancels it.
+ *   <li>If a unit was not written, its key is retried: after a conflict or an unknown outcome in 10 ms, then in 20 ms and
+ *       so on up to 100 ms; after a rejection in 10 s, up to 10 min. If a change enqueued the key meanwhile, there is no backoff.
+ *   <li>{@link #settled} is called before the key is reconciled again.
+ *   <li>While 4,000 units are in flight no key is reconciled. Work resumes once half of these units are done.
  *   <li>A key that keeps throwing is skipped, and tried again each minute ({@link ObjectFailures}).
  * </ol>
  *
- * @param <K> what the loop looks at, such as the id of a node; a sealed type where there are several kinds
+ * @param <K> what the loop reconciles, such as the id of a node; a sealed type where there are several kinds
  */
 public abstract class Reconciler<K> implements ControlLoop {
 
@@ -41,10 +41,10 @@ public abstract class Reconciler<K> implements ControlLoop {
   /** Calls {@link #enqueue} or {@link #enqueueAt} for each key that the change touches. */
   protected abstract void changed(Change<?> change, StoreView after, Instant now);
 
-  /** Calls {@link #write} for what the key lacks. */
+  /** Calls {@link #write} for the changes that the key needs. */
   protected abstract void reconcile(K key, StoreView view, Instant now);
 
-  /** Begins anew, on the state as it is. A loop that remembers something forgets it here. */
+  /** Starts over from the current state. A loop that keeps state in memory clears it here. */
   protected void restart(StoreView view, Instant now) {
     Table.ALL.stream().filter(interest().follows()::contains).forEach(table -> created(table, view, now));
   }
@@ -63,20 +63,20 @@ public abstract class Reconciler<K> implements ControlLoop {
    */
   protected void woken(StoreView view, Instant now) {}
 
-  /** The outcome of a unit of the key is known. */
+  /** Called when the outcome of one of the key's units is known. */
   protected void settled(K key, Outcome outcome, Instant now) {}
 
-  /** Asks for a look at the key in this turn. */
+  /** Has the key reconciled in this turn. */
   protected final void enqueue(K key) {
     work.enqueue(key);
   }
 
-  /** Asks for a look at the key at that time. */
+  /** Has the key reconciled at that time. */
   protected final void enqueueAt(K key, Instant at) {
     work.enqueueAt(key, at);
   }
 
-  /** Writes a unit for the key. A key may have several in flight, each written or not by itself. */
+  /** Writes a unit for the key. A key may have several in flight, and each succeeds or fails on its own. */
   protected final void write(K key, Unit unit) {
     work.write(key, unit);
   }

@@ -16,17 +16,17 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** The keys of a {@link Reconciler} that wait for a look, and its units in flight. The rules are written there. */
+/** Holds the keys that wait to be reconciled, and the units in flight. {@link Reconciler} describes the rules. */
 final class WorkQueue<K> {
 
   /** With so many units in flight, keys wait until half of them are done. */
-  private static final int MOST_IN_FLIGHT = 4_000;
+  private static final int MAX_IN_FLIGHT = 4_000;
 
-  /** No chain of keys that ask for each other is as long as this. */
+  /** No chain of keys that enqueue each other is as long as this. */
   private static final int ENDLESS = 1_000;
 
   /** How long a key waits after a unit of it was not written: twice as long each time, within bounds. */
-  private enum Pause {
+  private enum Backoff {
     /** The write that came first is about to arrive here. */
     CONFLICT(Duration.ofMillis(10), Duration.ofMillis(100)),
     /** The same unit would be refused again, until something else changes. */
@@ -35,12 +35,12 @@ final class WorkQueue<K> {
     private final Duration shortest;
     private final Duration longest;
 
-    Pause(Duration shortest, Duration longest) {
+    Backoff(Duration shortest, Duration longest) {
       this.shortest = shortest;
       this.longest = longest;
     }
 
-    static Optional<Pause> after(Outcome outcome) {
+    static Optional<Backoff> after(Outcome outcome) {
       return switch (outcome) {
         case Outcome.Committed committed -> Optional.empty();
         case Outcome.Conflict conflict -> Optional.of(CONFLICT);
@@ -58,11 +58,11 @@ final class WorkQueue<K> {
   private static final class InFlight<K> {
     private final K key;
     private int units;
-    /** Whether a change asked for the key meanwhile. */
-    private boolean askedFor;
-    /** Whether the look that wrote the units asked for the next one. */
-    private boolean goesOn;
-    private Optional<Pause> pause = Optional.empty();
+    /** Whether a change enqueued the key meanwhile. */
+    private boolean enqueued;
+    /** Whether the reconcile that wrote the units enqueued the key again. */
+    private boolean requeued;
+    private Optional<Backoff> backoff = Optional.empty();
 
     InFlight(K key) {
       this.key = key;
@@ -81,7 +81,7 @@ final class WorkQueue<K> {
   private final IdentityHashMap<Unit, InFlight<K>> units = new IdentityHashMap<>();
   private boolean full;
   /** How long each key waited last, as long as its units fail. */
-  private final Map<K, Duration> pauses = new HashMap<>();
+  private final Map<K, Duration> backoffs = new HashMap<>();
   private List<Unit> written = new ArrayList<>();
 
   void enqueue(K key) {
@@ -116,7 +116,7 @@ final class WorkQueue<K> {
     written.add(unit);
   }
 
-  /** Has the keys that are due reconciled, in the order in which they were asked for, and returns what that wrote. */
+  /** Reconciles the keys that are due, in queue order, and returns the units that were written. */
   List<Unit> turn(Instant now, Consumer<K> reconcile) {
     enqueueDue(now);
     for (int round = 0; !ready.isEmpty() && hasRoom(); round++) {
@@ -142,21 +142,21 @@ final class WorkQueue<K> {
   }
 
   private boolean hasRoom() {
-    full = units.size() >= MOST_IN_FLIGHT || full && units.size() > MOST_IN_FLIGHT / 2;
+    full = units.size() >= MAX_IN_FLIGHT || full && units.size() > MAX_IN_FLIGHT / 2;
     return !full;
   }
 
   private void reconcile(K key, Consumer<K> reconcile) {
     if (inFlight.containsKey(key)) {
-      inFlight.get(key).askedFor = true;
+      inFlight.get(key).enqueued = true;
       return;
     }
     cancelTimer(key);
     reconcile.accept(key);
     if (inFlight.containsKey(key)) {
-      inFlight.get(key).goesOn = ready.remove(key);
+      inFlight.get(key).requeued = ready.remove(key);
     } else {
-      pauses.remove(key);
+      backoffs.remove(key);
     }
   }
 
@@ -164,26 +164,26 @@ final class WorkQueue<K> {
   void settle(Unit unit, Outcome outcome, Instant now, Consumer<K> settled) {
     InFlight<K> known = units.remove(unit);
     K key = known.key;
-    boolean askedFor = ready.contains(key);
+    boolean enqueued = ready.contains(key);
     settled.accept(key);
-    Pause.after(outcome).ifPresent(pause -> {
-      known.pause = Optional.of(pause);
-      if (!askedFor) {
+    Backoff.after(outcome).ifPresent(backoff -> {
+      known.backoff = Optional.of(backoff);
+      if (!enqueued) {
         ready.remove(key);
       }
     });
     if (--known.units == 0) {
       inFlight.remove(key);
-      if (known.askedFor || known.goesOn && known.pause.isEmpty()) {
+      if (known.enqueued || known.requeued && known.backoff.isEmpty()) {
         enqueue(key);
       }
-      known.pause.ifPresentOrElse(pause -> waitFor(pause, key, now), () -> pauses.remove(key));
+      known.backoff.ifPresentOrElse(backoff -> waitFor(backoff, key, now), () -> backoffs.remove(key));
     }
   }
 
-  private void waitFor(Pause pause, K key, Instant now) {
-    Duration span = pause.next(pauses.getOrDefault(key, Duration.ZERO));
-    pauses.put(key, span);
+  private void waitFor(Backoff backoff, K key, Instant now) {
+    Duration span = backoff.next(backoffs.getOrDefault(key, Duration.ZERO));
+    backoffs.put(key, span);
     enqueueAt(key, now.plus(span));
   }
 }

@@ -179,18 +179,18 @@ public final class Scaler extends Reconciler<String> {
       since.put(task.getId(), known.runningSince.getOrDefault(task.getId(), reported.isAfter(now) ? now : reported));
     }
     known.runningSince = since;
-    return scaling.aims().stream().map(aim -> load(service, aim, running, since, now)).toList();
+    return scaling.targets().stream().map(target -> load(service, target, running, since, now)).toList();
   }
 
-  private Load load(Service service, ScalingTarget aim, List<Task> running, Map<String, Instant> since, Instant now) {
-    Load load = new Load(aim, 0, 0, 0);
+  private Load load(Service service, ScalingTarget target, List<Task> running, Map<String, Instant> since, Instant now) {
+    Load load = new Load(target, 0, 0, 0);
     for (Task task : running) {
       Duration age = Duration.between(since.get(task.getId()), now);
       Optional<TaskUse.Use> used = use.of(task.getId(), age.minus(ScalingRule.WARM_UP));
       if (used.isPresent()) {
         // During an update a task may have other resources than the service asks for, or none.
-        double own = aim.kind().whole(task.getSpec().getResources());
-        load = load.with(used.get(), own > 0 ? own : aim.kind().whole(service.getSpec().getTask().getResources()));
+        double own = target.kind().whole(task.getSpec().getResources());
+        load = load.with(used.get(), own > 0 ? own : target.kind().whole(service.getSpec().getTask().getResources()));
       } else if (age.compareTo(SILENT_AFTER) > 0) {
         load = load.withSilent();
       }

@@ -18,7 +18,7 @@ final class BuildSchema {
 
   private BuildSchema() {}
 
-  static Schema form() {
+  static Schema schema() {
     Schema texts = ListSchema.of(TEXT).unique();
     return new ObjectSchema()
         .with("context", TEXT)

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 /** A number of bytes, such as {@code 64m}; a k is 1024. */
 public record ByteSize(long bytes) {
 
-  private static final Pattern FORM = Pattern.compile("(\\d+(?:\\.\\d+)?) ?([kmgtp]?)i?b?", Pattern.CASE_INSENSITIVE);
+  private static final Pattern SYNTAX = Pattern.compile("(\\d+(?:\\.\\d+)?) ?([kmgtp]?)i?b?", Pattern.CASE_INSENSITIVE);
 
   private static final Pattern WHOLE = Pattern.compile("[-+]?\\d{1,18}");
 
@@ -14,7 +14,7 @@ public record ByteSize(long bytes) {
     if (WHOLE.matcher(text).matches()) {
       return new ByteSize(Long.parseLong(text));
     }
-    Matcher parts = FORM.matcher(text.strip());
+    Matcher parts = SYNTAX.matcher(text.strip());
     if (!parts.matches() || Character.isDigit(text.charAt(text.length() - 1))) {
       throw new IllegalArgumentException("must be a size, not \"" + text + "\": write bytes, or a number with k, m or g, as 64m");
     }

@@ -19,7 +19,7 @@ import java.util.Map;
 /** The attributes of a Compose file. */
 public final class ComposeSchema {
 
-  private static final ObjectSchema SERVICE_ATTRIBUTES = ServiceSchema.form().orEmpty();
+  private static final ObjectSchema SERVICE_ATTRIBUTES = ServiceSchema.schema().orEmpty();
 
   /** One service. */
   public static final Schema SERVICE = SERVICE_ATTRIBUTES;
@@ -76,7 +76,7 @@ public final class ComposeSchema {
         .with("driver_opts", ServiceSchema.OPTIONS)
         .with("ipam", new ObjectSchema().with("driver", TEXT).with("config", new PoolsSchema())
             .with("options", ServiceSchema.OPTIONS))
-        .with("external", new ExternalForm())
+        .with("external", new ExternalSchema())
         .with("internal", FLAG)
         .with("attachable", FLAG)
         .with("labels", ServiceSchema.LABELS)
@@ -91,7 +91,7 @@ public final class ComposeSchema {
         .with("name", TEXT)
         .with("driver", TEXT)
         .with("driver_opts", ServiceSchema.OPTIONS)
-        .with("external", new ExternalForm())
+        .with("external", new ExternalSchema())
         .with("labels", ServiceSchema.LABELS)
         .orNothing()
         .rule(ComposeSchema::named)
@@ -106,16 +106,16 @@ public final class ComposeSchema {
   }
 
   private static ObjectSchema file(String... sources) {
-    ObjectSchema form = new ObjectSchema()
+    ObjectSchema schema = new ObjectSchema()
         .with("name", TEXT)
         .with("file", TEXT)
         .with("environment", TEXT);
     if (sources.length > 2) {
-      form.with("content", TEXT);
+      schema.with("content", TEXT);
     }
-    return form
+    return schema
         .orEmpty()
-        .with("external", new ExternalForm())
+        .with("external", new ExternalSchema())
         .with("labels", ServiceSchema.LABELS)
         .with("driver", TEXT)
         .with("driver_opts", ServiceSchema.OPTIONS)
@@ -151,7 +151,7 @@ public final class ComposeSchema {
   }
 
   /** A boolean, or an object with a name, which becomes a list of both. */
-  private static final class ExternalForm extends Schema {
+  private static final class ExternalSchema extends Schema {
     @Override
     protected Value read(Value written, Attribute at) {
       if (!(written instanceof Fields object)) {

@@ -14,7 +14,7 @@ final class DeploySchema {
 
   private DeploySchema() {}
 
-  static Schema form() {
+  static Schema schema() {
     return new ObjectSchema()
         .with("mode", TEXT)
         .with("replicas", INTEGER)

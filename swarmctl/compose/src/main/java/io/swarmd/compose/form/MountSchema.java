@@ -18,7 +18,7 @@ final class MountSchema {
 
   private MountSchema() {}
 
-  static Schema form() {
+  static Schema schema() {
     return ListSchema.of(new ObjectSchema()
         .with("type", ScalarSchema.oneOf("bind", "volume", "tmpfs", "cluster", "npipe", "image"))
         .with("source", ScalarSchema.TEXT)

@@ -28,8 +28,8 @@ final class ObjectSchema extends Schema {
   private Value forNothing;
 
   /** In the order in which they are written out. */
-  ObjectSchema with(String name, Schema form) {
-    attributes.put(name, form);
+  ObjectSchema with(String name, Schema schema) {
+    attributes.put(name, schema);
     return this;
   }
 
@@ -93,16 +93,16 @@ final class ObjectSchema extends Schema {
     }
     SequencedMap<String, Value> fields = new LinkedHashMap<>();
     object.fields().forEach((name, field) -> {
-      Schema form = attributes.get(name);
-      if (form != null) {
-        Value value = form.normalize(field, at.child(name));
+      Schema schema = attributes.get(name);
+      if (schema != null) {
+        Value value = schema.normalize(field, at.child(name));
         if (value != null) {
           fields.put(name, value);
         }
       } else if (name.startsWith("x-")) {
         fields.put(name, field);
       } else {
-        at.child(name).error(field.place(), "is unknown" + Spelling.hint(name, this));
+        at.child(name).error(field.place(), "is unknown" + AttributeHints.hint(name, this));
       }
     });
     return new Fields(fields, object.place());
@@ -118,8 +118,8 @@ final class ObjectSchema extends Schema {
     }
     SequencedMap<String, Value> fields = new LinkedHashMap<>(base.fields());
     over.fields().forEach((name, field) -> {
-      Schema form = attributes.get(name);
-      fields.put(name, form == null ? mergedOwn(fields.get(name), field) : form.merged(fields.get(name), field));
+      Schema schema = attributes.get(name);
+      fields.put(name, schema == null ? mergedOwn(fields.get(name), field) : schema.merged(fields.get(name), field));
     });
     return new Fields(fields, over.place());
   }
@@ -145,8 +145,8 @@ final class ObjectSchema extends Schema {
       return merged;
     }
     SequencedMap<String, Value> fields = new LinkedHashMap<>();
-    attributes.forEach((name, form) -> {
-      Value value = form.completed(object.get(name), at.child(name));
+    attributes.forEach((name, schema) -> {
+      Value value = schema.completed(object.get(name), at.child(name));
       if (value != null) {
         fields.put(name, value);
       }

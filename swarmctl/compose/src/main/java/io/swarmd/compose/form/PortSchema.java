@@ -21,7 +21,7 @@ final class PortSchema {
 
   private PortSchema() {}
 
-  static Schema form() {
+  static Schema schema() {
     return ListSchema.of(new ObjectSchema()
         .with("name", ScalarSchema.TEXT)
         .with("mode", ScalarSchema.TEXT)

@@ -7,7 +7,7 @@ import io.swarmd.compose.yaml.Value.Replacement;
 import io.swarmd.compose.yaml.Value.Reset;
 import io.swarmd.compose.yaml.Value.Scalar;
 
-/** What an attribute takes. Values are brought into long form file by file, merged, and completed once all files are in. */
+/** Describes the values of an attribute. Each file is normalized to long form; then the files are merged and completed. */
 public abstract class Schema {
 
   /** The long form of what a file says. Null means nothing, also after an error. */

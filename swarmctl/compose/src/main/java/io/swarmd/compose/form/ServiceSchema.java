@@ -40,12 +40,12 @@ final class ServiceSchema {
 
   private ServiceSchema() {}
 
-  static ObjectSchema form() {
+  static ObjectSchema schema() {
     return new ObjectSchema()
         .with("profiles", NAMES)
         .with("annotations", LABELS)
         .with("attach", BOOLEAN)
-        .with("build", BuildSchema.form())
+        .with("build", BuildSchema.schema())
         .with("develop", BuildSchema.develop())
         .with("blkio_config", blkio())
         .with("cap_add", NAMES)
@@ -66,7 +66,7 @@ final class ServiceSchema {
         .with("container_name", TEXT)
         .with("credential_spec", new ObjectSchema().with("config", TEXT).with("file", TEXT).with("registry", TEXT))
         .with("depends_on", dependsOn())
-        .with("deploy", DeploySchema.form())
+        .with("deploy", DeploySchema.schema())
         .with("device_cgroup_rules", NAMES)
         .with("devices", ListSchema.of(device()).uniqueBy(device -> member(device, "target", "")))
         .with("dns", ListSchema.of(TEXT).unique().orOne())
@@ -79,7 +79,7 @@ final class ServiceSchema {
         .with("environment", VARIABLES)
         .with("env_file", ListSchema.of(envFile()).uniqueBy(file -> member(file, "path", "")).orOne())
         .with("expose", ListSchema.of(TEXT_OR_NUMBER).unique())
-        .with("extends", extendsForm())
+        .with("extends", extendsSchema())
         .with("external_links", NAMES)
         .with("extra_hosts", EXTRA_HOSTS)
         .with("group_add", ListSchema.of(TEXT_OR_NUMBER).unique())
@@ -108,7 +108,7 @@ final class ServiceSchema {
         .with("pid", TEXT)
         .with("pids_limit", AMOUNT)
         .with("platform", TEXT)
-        .with("ports", PortSchema.form())
+        .with("ports", PortSchema.schema())
         .with("privileged", FLAG)
         .with("pull_policy", TEXT)
         .with("pull_refresh_after", TEXT)
@@ -131,7 +131,7 @@ final class ServiceSchema {
         .with("user", TEXT)
         .with("userns_mode", TEXT)
         .with("uts", TEXT)
-        .with("volumes", MountSchema.form())
+        .with("volumes", MountSchema.schema())
         .with("volumes_from", NAMES)
         .with("working_dir", TEXT)
         .with("pre_start", ListSchema.of(hook().with("image", TEXT).with("per_replica", FLAG)))
@@ -224,7 +224,7 @@ final class ServiceSchema {
         .required("path", "path: NAME.env").byDefault("required", true);
   }
 
-  private static Schema extendsForm() {
+  private static Schema extendsSchema() {
     return new ObjectSchema().with("file", TEXT).with("service", TEXT)
         .orShort((service, at) -> object("service", TEXT.normalize(service, at), service.place()));
   }

@@ -30,13 +30,13 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Sends packets between all nodes of a network, and says which ways do not carry them. */
+/** Sends packets between all nodes of a network, and says which paths do not carry them. */
 public final class NetworkCheckCommand {
 
-  /** The exit code when a way does not carry packets. */
+  /** The exit code when a path does not carry packets. */
   private static final int FAULTY = 1;
   private static final int USUAL_DATA_PORT = 4789;
-  /** From this number of ways on, the table has only those that fail. */
+  /** From this number of paths on, the table has only those that fail. */
   private static final int MAX_SHOWN = 100;
   private static final double MICROSECONDS = 1000;
 
@@ -66,7 +66,7 @@ public final class NetworkCheckCommand {
           + untested(check).collect(Collectors.joining("; ")));
     }
     Output.one(in, check, () -> print(in, check));
-    if (check.getWaysList().stream().anyMatch(way -> way.getState() != State.CARRIES)) {
+    if (check.getWaysList().stream().anyMatch(path -> path.getState() != State.CARRIES)) {
       throw new CommandExit(FAULTY);
     }
   }
@@ -84,10 +84,10 @@ public final class NetworkCheckCommand {
 
   private static void print(Invocation in, NetworkCheck check) {
     List<CheckedWay> shown = check.getWaysCount() <= MAX_SHOWN ? check.getWaysList()
-        : check.getWaysList().stream().filter(way -> way.getState() != State.CARRIES).toList();
+        : check.getWaysList().stream().filter(path -> path.getState() != State.CARRIES).toList();
     if (!shown.isEmpty()) {
       Columns table = Columns.table(2, "From", "To", "Time", "Result");
-      shown.forEach(way -> table.line(way.getFromNode(), way.getToNode(), time(way), result(way)));
+      shown.forEach(path -> table.line(path.getFromNode(), path.getToNode(), time(path), result(path)));
       table.print(in.out());
     }
     if (shown.size() < check.getWaysCount()) {
@@ -97,17 +97,17 @@ public final class NetworkCheckCommand {
     section(in, "Not tested", untested(check).toList());
   }
 
-  private static String result(CheckedWay way) {
-    String result = switch (way.getState()) {
+  private static String result(CheckedWay path) {
+    String result = switch (path.getState()) {
       case CARRIES -> "ok";
       case ONLY_SMALL -> "only small packets pass";
       default -> "no answer";
     };
-    return way.getDetail().isEmpty() ? result : result + " (" + way.getDetail() + ")";
+    return path.getDetail().isEmpty() ? result : result + " (" + path.getDetail() + ")";
   }
 
-  private static String time(CheckedWay way) {
-    return way.getMicroseconds() == 0 ? "" : String.format(Locale.ROOT, "%.1f ms", way.getMicroseconds() / MICROSECONDS);
+  private static String time(CheckedWay path) {
+    return path.getMicroseconds() == 0 ? "" : String.format(Locale.ROOT, "%.1f ms", path.getMicroseconds() / MICROSECONDS);
   }
 
   private static void section(Invocation in, String title, List<String> lines) {

@@ -76,7 +76,7 @@ record NodeAddresses(String name, Node node) {
     return tunnel().getPort() == 0 ? WIREGUARD_PORT : tunnel().getPort();
   }
 
-  /** Whether nodes of other sites can open a connection to it, unless a firewall is in the way. */
+  /** Whether nodes of other sites can open a connection to it, unless a firewall blocks it. */
   boolean isReachableFromOutside() {
     return !tunnel().getOutsideEndpoint().isEmpty() || site().isEmpty() && !NodeSite.isPrivate(node.getStatus().getAddr());
   }

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the likely causes of ways that do not carry packets.
+ * Finds the likely causes of paths that do not carry packets.
  *
  * @param nodes by id
  * @param tunnelled whether all traffic of the network goes through encrypted tunnels; between sites it always does
@@ -54,10 +54,10 @@ record PathDiagnosis(Map<String, NodeAddresses> nodes, boolean tunnelled, int da
 
   private record Cause(Kind kind, String advice) {}
 
-  /** An answer takes the way back, so a way that is closed in one direction gives no answers in either. */
-  List<WayFault> of(List<CheckedWay> ways) {
-    Map<Boolean, List<CheckedWay>> within = ways.stream().collect(
-        Collectors.partitioningBy(way -> way.getFromNodeId().equals(way.getToNodeId())));
+  /** An answer takes the reverse path, so a path that is closed in one direction gives no answers in either. */
+  List<WayFault> of(List<CheckedWay> paths) {
+    Map<Boolean, List<CheckedWay>> within = paths.stream().collect(
+        Collectors.partitioningBy(path -> path.getFromNodeId().equals(path.getToNodeId())));
     Map<Pair, Set<State>> pairs = within.get(false).stream().collect(Collectors.groupingBy(
         this::pair, LinkedHashMap::new, Collectors.mapping(CheckedWay::getState, Collectors.toSet())));
     List<Pair> lost = pairs.keySet().stream().filter(pair -> pairs.get(pair).equals(Set.of(State.NO_ANSWER))).toList();
@@ -65,25 +65,25 @@ record PathDiagnosis(Map<String, NodeAddresses> nodes, boolean tunnelled, int da
         fault(Kind.NODE_DOWN, "these nodes are down: ", lost.stream().flatMap(Pair::nodes).filter(NodeAddresses::isDown)
             .map(NodeAddresses::name).distinct(), ". Start their swarmd again, or see its log"),
         closed(lost.stream().filter(Pair::isUp).toList(), pairs.keySet().stream().filter(Pair::isUp).toList()),
-        fault(Kind.FIREWALL, "no answer ", within.get(false).stream().filter(way -> way.getState() == State.NO_ANSWER
-            && pairs.get(pair(way)).size() > 1).map(PathDiagnosis::text),
+        fault(Kind.FIREWALL, "no answer ", within.get(false).stream().filter(path -> path.getState() == State.NO_ANSWER
+            && pairs.get(pair(path)).size() > 1).map(PathDiagnosis::text),
                 ", although packets pass in the other direction and back: "
             + "change the firewall of the second node or its task, which drops new connections"),
         fault(Kind.FIREWALL, "tasks do not reach each other within ", within.get(true).stream()
-            .filter(way -> way.getState() == State.NO_ANSWER).map(CheckedWay::getToNode), ": change the firewall there, which "
+            .filter(path -> path.getState() == State.NO_ANSWER).map(CheckedWay::getToNode), ": change the firewall there, which "
             + "drops what passes its bridges"),
-        fault(Kind.PACKET_SIZE, "only small packets pass ", ways.stream().filter(way -> way.getState() == State.ONLY_SMALL)
+        fault(Kind.PACKET_SIZE, "only small packets pass ", paths.stream().filter(path -> path.getState() == State.ONLY_SMALL)
             .map(PathDiagnosis::text), ": " + sizeAdvice())).flatMap(faults -> faults).toList();
   }
 
-  private Pair pair(CheckedWay way) {
-    NodeAddresses from = nodes.get(way.getFromNodeId());
-    NodeAddresses to = nodes.get(way.getToNodeId());
+  private Pair pair(CheckedWay path) {
+    NodeAddresses from = nodes.get(path.getFromNodeId());
+    NodeAddresses to = nodes.get(path.getToNodeId());
     return from.name().compareTo(to.name()) <= 0 ? new Pair(from, to) : new Pair(to, from);
   }
 
-  private static String text(CheckedWay way) {
-    return "from " + way.getFromNode() + " to " + way.getToNode();
+  private static String text(CheckedWay path) {
+    return "from " + path.getFromNode() + " to " + path.getToNode();
   }
 
   /** Returns no fault if there are no names. */

@@ -28,26 +28,26 @@ record Summary(
     Network network, Map<String, NodeAddresses> nodes, TestedTasks tasks, Map<String, Outcome> outcomes, int dataPort) {
 
   NetworkCheck check() {
-    List<CheckedWay> ways = outcomes.keySet().stream().flatMap(this::ways)
+    List<CheckedWay> paths = outcomes.keySet().stream().flatMap(this::paths)
         .sorted(Comparator.comparing(CheckedWay::getFromNode).thenComparing(CheckedWay::getToNode)).toList();
     int mtu = outcomes.values().stream().flatMap(outcome -> outcome.result().stream()).mapToInt(NetworkProbeResult::getMtu)
         .max().orElse(0);
     return NetworkCheck.newBuilder().setNetworkId(network.getId())
-        .setNetworkName(network.getSpec().getAnnotations().getName()).addAllWays(ways)
-        .addAllFaults(new PathDiagnosis(nodes, NetworkTraits.tunnelled(network), dataPort, mtu).of(ways))
+        .setNetworkName(network.getSpec().getAnnotations().getName()).addAllWays(paths)
+        .addAllFaults(new PathDiagnosis(nodes, NetworkTraits.tunnelled(network), dataPort, mtu).of(paths))
         .addAllUntested(nodes.values().stream().sorted(Comparator.comparing(NodeAddresses::name))
             .flatMap(node -> untested(node).stream()).toList()).build();
   }
 
-  private Stream<CheckedWay> ways(String from) {
+  private Stream<CheckedWay> paths(String from) {
     Map<String, String> nodesByTask = tasks.targets(from).stream()
         .collect(Collectors.toMap(ProbeTarget::getTaskId, ProbeTarget::getNodeId));
     return outcomes.get(from).result().stream().flatMap(result -> result.getAnswersList().stream())
         .filter(answer -> nodesByTask.containsKey(answer.getTaskId()))
-        .map(answer -> way(nodes.get(from), nodes.get(nodesByTask.get(answer.getTaskId())), answer));
+        .map(answer -> path(nodes.get(from), nodes.get(nodesByTask.get(answer.getTaskId())), answer));
   }
 
-  private static CheckedWay way(NodeAddresses from, NodeAddresses to, ProbeAnswer answer) {
+  private static CheckedWay path(NodeAddresses from, NodeAddresses to, ProbeAnswer answer) {
     return CheckedWay.newBuilder().setFromNodeId(from.id()).setFromNode(from.name()).setToNodeId(to.id()).setToNode(to.name())
         .setState(state(answer)).setMicroseconds(answer.getMicroseconds())
         .setDetail(answer.getOnlyTcp() ? "large packets not tested, the task there answers TCP only" : answer.getDetail())

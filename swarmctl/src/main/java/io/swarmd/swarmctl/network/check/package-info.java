@@ -1,2 +1,2 @@
-/** The command that tests the ways between the nodes of a network. */
+/** The command that tests the paths between the nodes of a network. */
 package io.swarmd.swarmctl.network.check;

@@ -165,7 +165,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
       return _ -> {
         StoreView state = store.view();
         Optional<User> user = request.hasUser() ? Optional.of(tested(request.getUser(), caller, state)) : caller;
-        return TrialDeployment.of(environment, state, user.orElse(CallingUser.UNKNOWN), policies.rightsOf(user, state), request);
+        return DryRunDeployment.of(environment, state, user.orElse(CallingUser.UNKNOWN), policies.rightsOf(user, state), request);
       };
     });
   }

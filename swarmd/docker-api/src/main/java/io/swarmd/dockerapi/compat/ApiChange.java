@@ -61,7 +61,7 @@ record ApiChange(int minor, String call, UnaryOperator<EngineCall> made) {
       return call;
     }
     ObjectNode body = given.deepCopy();
-    JsonNode place = body.at("/NetworkingConfig/EndpointsConfig").path(SeveralNetworks.main(body));
+    JsonNode place = body.at("/NetworkingConfig/EndpointsConfig").path(MultiNetworkCreate.main(body));
     return place.path("MacAddress").asText("").isEmpty() ? call
         : call.with(body.set("MacAddress", ((ObjectNode) place).remove("MacAddress")));
   }

@@ -110,7 +110,7 @@ public final class OlderClient {
     if (call.body().path("MacAddress").asText("").isEmpty() || !(call.body().deepCopy() instanceof ObjectNode body)) {
       return call;
     }
-    String network = SeveralNetworks.main(body);
+    String network = MultiNetworkCreate.main(body);
     ObjectNode networking = body.path("NetworkingConfig") instanceof ObjectNode given ? given
         : body.putObject("NetworkingConfig");
     ObjectNode places = networking.path("EndpointsConfig") instanceof ObjectNode given ? given

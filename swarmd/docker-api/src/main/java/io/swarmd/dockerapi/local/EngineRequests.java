@@ -5,12 +5,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.swarmd.dockerapi.http.Failure;
-import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.compat.DiskUsage;
 import io.swarmd.dockerapi.compat.EngineCall;
+import io.swarmd.dockerapi.compat.MultiNetworkCreate;
 import io.swarmd.dockerapi.compat.OlderClient;
-import io.swarmd.dockerapi.compat.SeveralNetworks;
+import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.dockerapi.http.Reply;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -97,7 +97,7 @@ final class EngineRequests {
     NetworkedContainers.Prepared prepared = isNetworked ? containers.prepare(translated.address(), changed)
         : new NetworkedContainers.Prepared(translated.address(), changed);
     if (call.path().equals(CREATE)) {
-      SeveralNetworks networks = SeveralNetworks.split(call, translated, json(prepared.body()));
+      MultiNetworkCreate networks = MultiNetworkCreate.split(call, translated, json(prepared.body()));
       if (!networks.others().isEmpty()) {
         return request(prepared.target(), JSON.writeValueAsBytes(networks.container()),
             Optional.of(created -> connect(created, networks.others())));

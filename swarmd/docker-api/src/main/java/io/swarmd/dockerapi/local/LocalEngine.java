@@ -94,7 +94,7 @@ public final class LocalEngine {
     return new LocalEngine(Optional::empty, Sight.HIDDEN);
   }
 
-  /** This Engine as the socket for viewers shows it: it only reads, and its answers have the {@link ViewedFields} alone. */
+  /** This Engine as the socket for viewers shows it: it only reads, and its answers have the {@link ViewerFields} alone. */
   public LocalEngine viewed() {
     return new LocalEngine(address, Sight.VIEWED);
   }
@@ -265,7 +265,7 @@ public final class LocalEngine {
         .flatMap(exchange -> whole(exchange, method, call.address(), call.body(), headers, seconds))
         .map(answer -> answer.body().isMissingNode() ? new Reply.Empty(answer.status())
             : new Reply.Json(answer.status(), sight == Sight.VIEWED && answer.status() < 400
-                ? ViewedFields.of(call.path(), answer.body()) : answer.body()));
+                ? ViewerFields.of(call.path(), answer.body()) : answer.body()));
   }
 
   private record FullResponse(int status, HttpFields headers, JsonNode body) {}
@@ -311,7 +311,7 @@ public final class LocalEngine {
     EngineCall call = translate(EngineCall.of("GET", target));
     ShownEvents events = new ShownEvents(new CopiedNetworks(this));
     return connect().map(exchange -> Following.start(exchange, call.address(), line -> {
-      Optional<String> seen = sight == Sight.VIEWED ? ViewedFields.line(line) : Optional.of(line);
+      Optional<String> seen = sight == Sight.VIEWED ? ViewerFields.line(line) : Optional.of(line);
       if (seen.isPresent()) {
         listener.hear(events.shown(seen.get()));
       }

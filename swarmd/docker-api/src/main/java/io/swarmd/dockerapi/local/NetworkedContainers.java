@@ -33,17 +33,17 @@ final class NetworkedContainers {
 
   private final LocalEngine engine;
   private final Function<String, Optional<String>> cluster;
-  private final EnteredNetworks entered;
+  private final PodmanNetworks entered;
 
   /**
    * @param cluster copies a network to the Engine, by id or name, and returns its name; empty when the cluster does not have it
    */
   NetworkedContainers(LocalEngine engine, Function<String, Optional<String>> cluster) {
-    this(engine, cluster, new EnteredNetworks(engine, (network, names, addresses, request) -> false));
+    this(engine, cluster, new PodmanNetworks(engine, (network, names, addresses, request) -> false));
   }
 
   /** @param entered takes the place of copies beside Podman */
-  NetworkedContainers(LocalEngine engine, Function<String, Optional<String>> cluster, EnteredNetworks entered) {
+  NetworkedContainers(LocalEngine engine, Function<String, Optional<String>> cluster, PodmanNetworks entered) {
     this.engine = engine;
     this.cluster = cluster;
     this.entered = entered;

@@ -27,7 +27,7 @@ public final class Passage extends Handler.Abstract {
 
   /** @param node has the networks of the cluster */
   public Passage(LocalEngine engine, NodeLife node) {
-    this(engine, new NetworkedContainers(engine, node::admit, new EnteredNetworks(engine, node::enter)));
+    this(engine, new NetworkedContainers(engine, node::admit, new PodmanNetworks(engine, node::enter)));
   }
 
   /**

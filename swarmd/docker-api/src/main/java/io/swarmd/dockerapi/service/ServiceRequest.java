@@ -46,7 +46,7 @@ final class ServiceRequest {
   ServiceSpec changed(Call call, Service service) {
     ServiceSpec stored = service.getSpec();
     JsonNode body = withNetworkIds(call.body());
-    boolean besideStay = OldNetworks.place(call.version(), body, stored);
+    boolean besideStay = LegacyNetworksField.place(call.version(), body, stored);
     ServiceSpec.Builder spec = read(call, body, stored).toBuilder();
     if (besideStay) {
       spec.clearNetworks().addAllNetworks(stored.getNetworksList());

@@ -102,7 +102,7 @@ public final class Services {
   }
 
   private static JsonNode shown(Service service, Call call) {
-    return OldNetworks.shown(call.version(), ServiceShapes.SERVICE.toJson(service));
+    return LegacyNetworksField.shown(call.version(), ServiceShapes.SERVICE.toJson(service));
   }
 
   private Reply create(Call call) {

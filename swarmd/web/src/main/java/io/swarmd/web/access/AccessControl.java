@@ -51,17 +51,17 @@ public final class AccessControl {
    * @param routes gets the routes for logging in
    * @param own clients that name no user
    */
-  public static Handler accessFilter(Access access, boolean isSecure, Routes routes, Managers own, WebStreams visits) {
+  public static Handler accessFilter(Access access, boolean isSecure, Routes routes, Managers own, WebStreams streams) {
     Sessions sessions = new Sessions();
     if (access instanceof Access.Login(String password)) {
       new LoginRoute(password, isSecure, sessions).routes(routes);
     }
     if (!(access instanceof Access.Certificate)) {
-      new ProviderLogin(own, visits, isSecure).routes(routes);
+      new ProviderLogin(own, streams, isSecure).routes(routes);
     }
     // The browser's EventSource hides why a stream was refused, so the page asks here.
     routes.get("/api/admitted", call -> Reply.ok(JsonNodeFactory.instance.objectNode()));
-    return new AccessFilter(access, sessions, visits);
+    return new AccessFilter(access, sessions, streams);
   }
 
   /**
@@ -86,13 +86,13 @@ public final class AccessControl {
 
     private final Access access;
     private final Sessions sessions;
-    private final WebStreams visits;
+    private final WebStreams streams;
     private final AtomicBoolean hadPolicy = new AtomicBoolean();
 
-    AccessFilter(Access access, Sessions sessions, WebStreams visits) {
+    AccessFilter(Access access, Sessions sessions, WebStreams streams) {
       this.access = access;
       this.sessions = sessions;
-      this.visits = visits;
+      this.streams = streams;
     }
 
     @Override
@@ -122,7 +122,7 @@ public final class AccessControl {
     private Optional<Refusal> refusal(Request request) {
       Optional<Policy> policy;
       try {
-        policy = visits.policy();
+        policy = streams.policy();
       } catch (Failure unread) {
         return Optional.of(new Refusal(unread.status(), unread.getMessage(), false));
       }
@@ -131,7 +131,7 @@ public final class AccessControl {
           .or(() -> policy.isPresent() ? underPolicy(request, policy.get()) : withoutPolicy(request))
           .or(() -> viewingOnly(request));
       // A request for a login is no refusal: each visit begins with one.
-      refusal.filter(why -> policy.isPresent() && why.status == 403).ifPresent(why -> visits.audit().refused(
+      refusal.filter(why -> policy.isPresent() && why.status == 403).ifPresent(why -> streams.audit().refused(
           RequestUser.of(request).toBuilder().setAddress(RequestUser.address(request)).build(),
           request.getMethod() + " " + Request.getPathInContext(request), why.text));
       return refusal;
@@ -198,7 +198,7 @@ public final class AccessControl {
       } else if (ProviderLogin.PATHS.contains(path)) {
         return Optional.empty();
       } else {
-        UserSessions users = visits.sessions();
+        UserSessions users = streams.sessions();
         String cookies = String.join("; ", request.getHeaders().getValuesList(HttpHeader.COOKIE));
         Optional<User> known = users.user(users.ticket(Optional.of(cookies), key(request)), policy, Instant.now());
         if (known.isEmpty()) {
@@ -206,10 +206,10 @@ public final class AccessControl {
         }
         user = known.get();
       }
-      WebCaller visit = new WebCaller(user.toBuilder().setAddress(RequestUser.address(request)).build(), Optional.of(policy));
-      RequestUser.set(request, visit.user());
-      return visit.rights().isKnown() ? Optional.empty()
-          : Optional.of(new Refusal(403, visit.refusal(), user.getWay() == User.Way.OIDC));
+      WebCaller caller = new WebCaller(user.toBuilder().setAddress(RequestUser.address(request)).build(), Optional.of(policy));
+      RequestUser.set(request, caller.user());
+      return caller.rights().isKnown() ? Optional.empty()
+          : Optional.of(new Refusal(403, caller.refusal(), user.getWay() == User.Way.OIDC));
     }
 
     /** A key needs no decoding, so a malformed query cannot fail here. */

@@ -54,15 +54,15 @@ final class ProviderLogin {
   private static final JsonMapper JSON = new JsonMapper();
 
   private final Managers own;
-  private final WebStreams visits;
+  private final WebStreams streams;
   private final boolean isSecure;
   private final Sessions signatures = new Sessions();
   private final Semaphore free = new Semaphore(AT_A_TIME, true);
 
   /** @param own clients that name no user */
-  ProviderLogin(Managers own, WebStreams visits, boolean isSecure) {
+  ProviderLogin(Managers own, WebStreams streams, boolean isSecure) {
     this.own = own;
-    this.visits = visits;
+    this.streams = streams;
     this.isSecure = isSecure;
   }
 
@@ -99,7 +99,7 @@ final class ProviderLogin {
   }
 
   private Policy policy() {
-    return visits.policy().filter(policy -> policy.message().hasOidc())
+    return streams.policy().filter(policy -> policy.message().hasOidc())
         .orElseThrow(() -> new Failure(409, "this swarm has no login provider: its access policy needs the key oidc"));
   }
 
@@ -169,13 +169,13 @@ final class ProviderLogin {
           : refuse(stranger, 401, String.valueOf(refused.getStatus().getDescription()));
     }
     User user = checked.getUser().toBuilder().setAddress(call.client()).build();
-    WebCaller visit = new WebCaller(user, Optional.of(policy));
-    if (!visit.rights().isKnown()) {
-      throw refuse(user, 403, visit.refusal() + (checked.getMissingGroups().isEmpty() ? "" : ": " + checked.getMissingGroups()));
+    WebCaller caller = new WebCaller(user, Optional.of(policy));
+    if (!caller.rights().isKnown()) {
+      throw refuse(user, 403, caller.refusal() + (checked.getMissingGroups().isEmpty() ? "" : ": " + checked.getMissingGroups()));
     }
-    UserSessions sessions = visits.sessions();
+    UserSessions sessions = streams.sessions();
     sessions.end(sessions.ticket(call));
-    visits.audit().loggedIn(user, "web page");
+    streams.audit().loggedIn(user, "web page");
     String[] ticket = sessions.begin(user, settings, Instant.now()).split("\\.", 2);
     return new Reply.File("application/json", cookie(sessions.cookie(), ticket[0], Sessions.LONGEST),
         bytes(JsonNodeFactory.instance.objectNode().put(UserSessions.KEY, ticket[1]) + "\n"));
@@ -208,12 +208,12 @@ final class ProviderLogin {
   }
 
   private Failure refuse(User user, int status, String why) {
-    visits.audit().refused(user, "POST " + FINISH, why);
+    streams.audit().refused(user, "POST " + FINISH, why);
     return new Failure(status, why);
   }
 
   private Reply logOut(Call call) {
-    UserSessions sessions = visits.sessions();
+    UserSessions sessions = streams.sessions();
     sessions.end(sessions.ticket(call));
     return new Reply.Text(200, "", cookie(sessions.cookie(), "", Duration.ZERO));
   }

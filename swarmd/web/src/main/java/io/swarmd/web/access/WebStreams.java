@@ -108,7 +108,7 @@ public final class WebStreams implements AutoCloseable {
     }
   }
 
-  /** Returns the visit of the request that this thread serves. */
+  /** Returns the caller of the request that this thread serves. */
   public WebCaller current() {
     return admitted().orElseThrow(() -> new Failure(503, "the access policy has just changed: try again"));
   }
@@ -116,8 +116,8 @@ public final class WebStreams implements AutoCloseable {
   /** Empty if the policy has changed since the filter let the request in, and would not let it in now. */
   private Optional<WebCaller> admitted() {
     User user = CallingUser.current().orElse(CallingUser.UNKNOWN);
-    return Optional.of(new WebCaller(user, policy())).filter(visit ->
-        visit.policy().isPresent() ? visit.rights().isKnown() : user.equals(CallingUser.UNKNOWN));
+    return Optional.of(new WebCaller(user, policy())).filter(caller ->
+        caller.policy().isPresent() ? caller.rights().isKnown() : user.equals(CallingUser.UNKNOWN));
   }
 
   /** Registers a stream of the request that this thread serves; empty if its user has just lost access. */
@@ -127,8 +127,8 @@ public final class WebStreams implements AutoCloseable {
       add(stream);
       // A change before the line above has not ended this stream.
       try {
-        if (current().rules().equals(stream.visit.rules()) && (stream.visit.user().getWay() != User.Way.OIDC
-            || sessions.user(stream.ticket, stream.visit.policy().orElseThrow(), Instant.now()).isPresent())) {
+        if (current().rules().equals(stream.caller.rules()) && (stream.caller.user().getWay() != User.Way.OIDC
+            || sessions.user(stream.ticket, stream.caller.policy().orElseThrow(), Instant.now()).isPresent())) {
           return Optional.of(stream);
         }
       } catch (Failure changed) {
@@ -187,7 +187,7 @@ public final class WebStreams implements AutoCloseable {
   /** Ends the streams of other policies, and returns the version of the state that was read. */
   private long endOutdated() {
     Copy copy = read();
-    end(stream -> !stream.visit.rules().equals(copy.policy.map(Policy::message)));
+    end(stream -> !stream.caller.rules().equals(copy.policy.map(Policy::message)));
     return copy.version;
   }
 
@@ -200,17 +200,17 @@ public final class WebStreams implements AutoCloseable {
   /** A response that lasts. */
   public final class OpenStream implements AutoCloseable {
 
-    private final WebCaller visit;
+    private final WebCaller caller;
     private final String ticket;
     private final Context.CancellableContext context = Context.current().withCancellation();
 
-    private OpenStream(WebCaller visit, String ticket) {
-      this.visit = visit;
+    private OpenStream(WebCaller caller, String ticket) {
+      this.caller = caller;
       this.ticket = ticket;
     }
 
-    public WebCaller visit() {
-      return visit;
+    public WebCaller caller() {
+      return caller;
     }
 
     /** Has the user, and is cancelled when the stream must end. */

@@ -10,7 +10,7 @@ import io.swarmd.web.access.WebStreams;
 import io.swarmd.web.live.LiveSwarm;
 
 /** Past tasks and addresses of tasks. Browsers request them only when needed; the live updates would be too large with them. */
-public record HistoryRoutes(LiveSwarm swarm, WebStreams visits) {
+public record HistoryRoutes(LiveSwarm swarm, WebStreams streams) {
 
   public void routes(Routes routes) {
     routes.get("/api/services/{id}/past", this::past).get("/api/addresses/{id}", this::addresses);
@@ -18,14 +18,14 @@ public record HistoryRoutes(LiveSwarm swarm, WebStreams visits) {
 
   private Reply past(Call call) {
     ObjectNode tasks = JsonNodeFactory.instance.objectNode();
-    swarm.past(visits.current(), call.variable("id"))
+    swarm.past(streams.current(), call.variable("id"))
         .forEach(task -> tasks.putRawValue(task.getKey(), new RawValue(task.getValue())));
     return Reply.ok(tasks);
   }
 
   private Reply addresses(Call call) {
     ObjectNode tasks = JsonNodeFactory.instance.objectNode();
-    swarm.addresses(visits.current(), call.variable("id")).forEach((task, addresses) -> {
+    swarm.addresses(streams.current(), call.variable("id")).forEach((task, addresses) -> {
       ObjectNode byNetwork = tasks.putObject(task);
       addresses.forEach(byNetwork::put);
     });

@@ -29,11 +29,11 @@ public final class LogRoute {
   private static final int LINES = 100;
 
   private final Managers managers;
-  private final WebStreams visits;
+  private final WebStreams streams;
   private final Semaphore free = new Semaphore(MAX);
 
-  public LogRoute(Managers managers, WebStreams visits) {
-    this.visits = visits;
+  public LogRoute(Managers managers, WebStreams streams) {
+    this.streams = streams;
     this.managers = managers;
   }
 
@@ -50,7 +50,7 @@ public final class LogRoute {
         out.write(new LogEvents().failure(MAX + " logs are read already: close one"));
         return;
       }
-      try (WebStreams.OpenStream stream = visits.open(call).orElseThrow(() -> new IOException("the user has lost access"))) {
+      try (WebStreams.OpenStream stream = streams.open(call).orElseThrow(() -> new IOException("the user has lost access"))) {
         copy(request, out, client, stream.context());
       } finally {
         free.release();

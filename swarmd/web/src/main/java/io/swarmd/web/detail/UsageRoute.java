@@ -33,7 +33,7 @@ public record UsageRoute(Managers managers) {
     byId(answer.putObject("tasks"), usage.getTasksList());
     ArrayNode history = answer.putArray("history");
     usage.getHistoryList().forEach(point ->
-        figures(history.addObject().put("ago", point.getSecondsAgo()).put("tasks", point.getTasks()), point.getUse()));
+        putUsage(history.addObject().put("ago", point.getSecondsAgo()).put("tasks", point.getTasks()), point.getUse()));
     return answer;
   }
 
@@ -49,7 +49,7 @@ public record UsageRoute(Managers managers) {
   private static void byId(ObjectNode json, List<UsageOf> all) {
     for (UsageOf one : all) {
       ObjectNode entry = json.putObject(one.getId()).put("tasks", one.getTasks());
-      figures(entry, one.getUse());
+      putUsage(entry, one.getUse());
       if (one.hasRequests()) {
         entry.putObject("requests").put("bad", one.getRequests().getBad()).put("all", one.getRequests().getAll())
             .put("problem", one.getRequests().getProblem());
@@ -58,7 +58,7 @@ public record UsageRoute(Managers managers) {
   }
 
   /** Leaves out what was not measured, so that the page does not show it as 0. */
-  private static void figures(ObjectNode json, UsageRates use) {
+  private static void putUsage(ObjectNode json, UsageRates use) {
     if (use.hasCpus()) {
       json.put("cpus", use.getCpus());
     }

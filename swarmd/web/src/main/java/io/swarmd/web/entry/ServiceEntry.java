@@ -84,8 +84,8 @@ public final class ServiceEntry {
       ScalingStatus status = service.getScaling();
       entry.text("scaleRule", ScalingText.rule(scaling)).number("scaleMin", scaling.min()).number("scaleMax", scaling.max())
           .flag("scaleAtMax", status.getReason() == ScalingStatus.Reason.AT_MAX);
-      scaling.aims().forEach(aim ->
-          entry.number(aim.kind() == ScalingTarget.Kind.CPU ? "scaleCpu" : "scaleMemory", aim.percent()));
+      scaling.targets().forEach(target ->
+          entry.number(target.kind() == ScalingTarget.Kind.CPU ? "scaleCpu" : "scaleMemory", target.percent()));
       if (status.hasLastChange()) {
         entry.text("scaleChange", ScalingText.change(status.getLastChange()))
             .time("scaleChanged", status.getLastChange().getAt());

@@ -18,7 +18,7 @@ import java.util.zip.GZIPOutputStream;
  * Sends the state of the swarm to a browser as server-sent events: first everything, or what a reconnecting browser missed, then
  * all changes.
  */
-public record LiveRoute(LiveSwarm swarm, WebStreams visits) {
+public record LiveRoute(LiveSwarm swarm, WebStreams streams) {
 
   /** After this time without changes an empty event is sent, as browsers take a silent connection for a broken one. */
   private static final long HEARTBEAT_MILLIS = 10_000;
@@ -35,7 +35,7 @@ public record LiveRoute(LiveSwarm swarm, WebStreams visits) {
     return new Reply.Stream("text/event-stream", packed ? Map.of("Content-Encoding", GZIP) : Map.of(), (out, client) -> {
       OutputStream events = packed ? new GZIPOutputStream(out, BUFFER, true) : out;
       AtomicBoolean gone = new AtomicBoolean();
-      Optional<WebStreams.OpenStream> opened = visits.open(call);
+      Optional<WebStreams.OpenStream> opened = streams.open(call);
       if (opened.isPresent()) {
         try (WebStreams.OpenStream stream = opened.get()) {
           client.onGone(() -> {
@@ -60,15 +60,15 @@ public record LiveRoute(LiveSwarm swarm, WebStreams visits) {
 
   /** Sends events until the stream must end. Returns false at once if there are too many. */
   private boolean follow(WebStreams.OpenStream stream, String after, OutputStream events) throws IOException {
-    WebCaller visit = stream.visit();
-    Optional<LiveUpdates> updates = swarm.join(visit);
+    WebCaller caller = stream.caller();
+    Optional<LiveUpdates> updates = swarm.join(caller);
     if (updates.isEmpty()) {
       return false;
     }
     try {
       stream.context().addListener(ended -> updates.get().wake(), Runnable::run);
-      if (visit.policy().isPresent()) {
-        write(events, Optional.empty(), "user", visit.json().toString());
+      if (caller.policy().isPresent()) {
+        write(events, Optional.empty(), "user", caller.json().toString());
       }
       sendUpdates(updates.get(), after, events, stream.context()::isCancelled);
       return true;
@@ -76,7 +76,7 @@ public record LiveRoute(LiveSwarm swarm, WebStreams visits) {
       Thread.currentThread().interrupt();
       throw new IOException(interrupted);
     } finally {
-      swarm.leave(visit);
+      swarm.leave(caller);
     }
   }
 

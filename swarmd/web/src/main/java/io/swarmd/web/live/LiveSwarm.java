@@ -53,11 +53,11 @@ public final class LiveSwarm implements AutoCloseable {
      * Users who only look share a stand-in, whose rights no policy changes. Others share nothing: the next policy may give one of
      * them more, and the manager applies it before this server has heard of it.
      */
-    static Reader of(WebCaller visit) {
-      Rights rights = visit.rights();
+    static Reader of(WebCaller caller) {
+      Rights rights = caller.rights();
       return new Reader(rights.seesAll() && !rights.admin() && rights.teams().isEmpty()
-          ? User.newBuilder().setWay(User.Way.VIEWER_LISTENER).build() : visit.user().toBuilder().clearAddress().build(),
-          visit.rules());
+          ? User.newBuilder().setWay(User.Way.VIEWER_LISTENER).build() : caller.user().toBuilder().clearAddress().build(),
+          caller.rules());
     }
   }
 
@@ -66,7 +66,7 @@ public final class LiveSwarm implements AutoCloseable {
     private final LiveUpdates updates;
     private final Watcher watcher;
     private int viewers;
-    private long visits;
+    private long joins;
 
     Running(LiveUpdates updates, Watcher watcher) {
       this.updates = updates;
@@ -93,8 +93,8 @@ public final class LiveSwarm implements AutoCloseable {
   }
 
   /** Adds a browser, until {@link #leave}; empty when there are too many. */
-  synchronized Optional<LiveUpdates> join(WebCaller visit) {
-    Reader reader = Reader.of(visit);
+  synchronized Optional<LiveUpdates> join(WebCaller caller) {
+    Reader reader = Reader.of(caller);
     unused().stream().filter(other -> running.get(other).watcher.context.isCancelled()).forEach(this::end);
     if (!running.containsKey(reader) && running.size() >= MAX_WATCHES) {
       unused().stream().findFirst().ifPresent(this::end);
@@ -103,13 +103,13 @@ public final class LiveSwarm implements AutoCloseable {
       return Optional.empty();
     }
     Running watch = running.computeIfAbsent(reader, first -> {
-      LiveUpdates updates = new LiveUpdates(visit.rights());
+      LiveUpdates updates = new LiveUpdates(caller.rights());
       updates.setSwarmItem("page", own);
-      return new Running(updates, Watcher.start(managers.as(reader.user), updates, visit.rights().seesAll()));
+      return new Running(updates, Watcher.start(managers.as(reader.user), updates, caller.rights().seesAll()));
     });
     viewers++;
     watch.viewers++;
-    watch.visits++;
+    watch.joins++;
     return Optional.of(watch.updates);
   }
 
@@ -117,19 +117,19 @@ public final class LiveSwarm implements AutoCloseable {
     return running.entrySet().stream().filter(one -> one.getValue().viewers == 0).map(Map.Entry::getKey).toList();
   }
 
-  synchronized void leave(WebCaller visit) {
-    Reader reader = Reader.of(visit);
+  synchronized void leave(WebCaller caller) {
+    Reader reader = Reader.of(caller);
     Running watch = running.get(reader);
     viewers--;
     if (watch != null && --watch.viewers == 0) {
-      long last = watch.visits;
+      long last = watch.joins;
       CompletableFuture.delayedExecutor(linger.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
           .execute(() -> endUnlessVisited(reader, watch, last));
     }
   }
 
   private synchronized void endUnlessVisited(Reader reader, Running watch, long last) {
-    if (watch.visits == last && running.remove(reader, watch)) {
+    if (watch.joins == last && running.remove(reader, watch)) {
       watch.watcher.close();
     }
   }
@@ -139,19 +139,19 @@ public final class LiveSwarm implements AutoCloseable {
   }
 
   /** Returns the past tasks of a service as JSON, by task id, the newest first. */
-  public List<Map.Entry<String, String>> past(WebCaller visit, String serviceId) {
-    return read(visit, state -> state.history().ofService(serviceId));
+  public List<Map.Entry<String, String>> past(WebCaller caller, String serviceId) {
+    return read(caller, state -> state.history().ofService(serviceId));
   }
 
   /** Returns the addresses of all tasks of a service or on a network: by task, then by network. */
-  public Map<String, Map<String, String>> addresses(WebCaller visit, String serviceOrNetworkId) {
-    return read(visit, state -> state.history().addresses(serviceOrNetworkId));
+  public Map<String, Map<String, String>> addresses(WebCaller caller, String serviceOrNetworkId) {
+    return read(caller, state -> state.history().addresses(serviceOrNetworkId));
   }
 
-  private <R> R read(WebCaller visit, Function<LiveState, R> reading) {
+  private <R> R read(WebCaller caller, Function<LiveState, R> reading) {
     Optional<Running> now;
     synchronized (this) {
-      now = Optional.ofNullable(running.get(Reader.of(visit)));
+      now = Optional.ofNullable(running.get(Reader.of(caller)));
     }
     return now.orElseThrow(() -> new Failure(503, "nobody watches the swarm: open the page first")).updates.read(reading);
   }

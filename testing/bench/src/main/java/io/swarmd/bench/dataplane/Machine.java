@@ -7,13 +7,13 @@ import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.bench.cluster.BenchFailure;
 import io.swarmd.loop.RealEnvironment;
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.network.Helpers;
 import io.swarmd.network.LocalTask;
+import io.swarmd.network.NetworkServices;
 import io.swarmd.network.NodeNetworks;
 import io.swarmd.network.OutsideLink;
 import io.swarmd.network.PublishedPorts;
-import io.swarmd.network.kernel.Abilities;
 import io.swarmd.network.kernel.Kernel;
+import io.swarmd.network.kernel.KernelCapabilities;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.NetworkNamespace;
@@ -87,7 +87,7 @@ final class Machine implements AutoCloseable {
     RealEnvironment environment = new RealEnvironment();
     ports = new WatchedPorts(new Mesh(kernel));
     networks = new NodeNetworks(environment, id(number), () -> IpAddress.parse(address(number)).orElseThrow(), kernel,
-        new Helpers(new NameServer(environment, id(number)), ports, new GatewayBridge(kernel), Optional.empty(), tunnel));
+        new NetworkServices(new NameServer(environment, id(number)), ports, new GatewayBridge(kernel), Optional.empty(), tunnel));
   }
 
   NodeNetworks networks() {
@@ -195,7 +195,7 @@ final class Machine implements AutoCloseable {
   private record MachineKernel(NetworkNamespace own, Kernel kernel) implements Kernel {
 
     @Override
-    public Abilities abilities() {
+    public KernelCapabilities abilities() {
       return kernel.abilities();
     }
 

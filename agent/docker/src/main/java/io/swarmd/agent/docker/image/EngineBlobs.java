@@ -12,7 +12,7 @@ import java.util.Optional;
  * Finds layers of an image in others that the Engine has. An Engine asks for a layer that it has if it got that from a registry,
  * where compressed layers have other digests.
  */
-final class EngineBlobs implements ReceivedImage.OwnParts {
+final class EngineBlobs implements ReceivedImage.LocalBlobs {
 
   /** Having the Engine save an image costs more than sending less than this. */
   private static final long WORTH_BYTES = 1 << 20;
@@ -25,12 +25,12 @@ final class EngineBlobs implements ReceivedImage.OwnParts {
   }
 
   @Override
-  public Optional<InputStream> open(Blob part, long offset) throws IOException {
-    if (part.size() < WORTH_BYTES) {
+  public Optional<InputStream> open(Blob blob, long offset) throws IOException {
+    if (blob.size() < WORTH_BYTES) {
       return Optional.empty();
     }
-    String id = layers().get(part.digest());
-    return id == null ? Optional.empty() : images.saved().get(id).open(part.digest(), offset);
+    String id = layers().get(blob.digest());
+    return id == null ? Optional.empty() : images.saved().get(id).open(blob.digest(), offset);
   }
 
   /** The ids of images by the digests of their layers, as they were when this was asked first. */

@@ -48,7 +48,7 @@ public final class ImageExchange implements AutoCloseable {
   private Optional<LoopbackRegistry> registry = Optional.empty();
 
   /**
-   * @param directory for parts of images, which need as much room as the images themselves
+   * @param directory for blobs of images, which need as much room as the images themselves
    * @throws IOException if the directory cannot be written
    */
   public ImageExchange(Engine engine, Path directory) throws IOException {

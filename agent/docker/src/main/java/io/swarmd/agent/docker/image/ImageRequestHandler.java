@@ -46,9 +46,9 @@ final class ImageRequestHandler implements OfferedImages {
         if (permits.require(call.getRead()).getStillReceives()) {
           awaitBeginning(call.getRead().getImageDigest());
         }
-        try (InputStream part = open(call.getRead())) {
+        try (InputStream blob = open(call.getRead())) {
           byte[] buffer = new byte[BUFFER];
-          for (int taken = part.read(buffer); taken >= 0; taken = part.read(buffer)) {
+          for (int taken = blob.read(buffer); taken >= 0; taken = blob.read(buffer)) {
             answer.write(buffer, 0, taken);
           }
         }
@@ -96,19 +96,19 @@ final class ImageRequestHandler implements OfferedImages {
   }
 
   private static long size(Manifest manifest, JsonNode image) {
-    return manifest.isIndex() ? image.path("Size").asLong() : manifest.parts().stream().mapToLong(Blob::size).sum();
+    return manifest.isIndex() ? image.path("Size").asLong() : manifest.blobs().stream().mapToLong(Blob::size).sum();
   }
 
-  /** Parts that came from another node are handed on before the Engine has the image. */
+  /** Blobs that came from another node are handed on before the Engine has the image. */
   private InputStream open(ReadImageRequest wanted) throws IOException {
     if (!Blob.isDigest(wanted.getImageDigest()) || wanted.getOffset() < 0) {
       throw new IllegalArgumentException("no image has the digest \"" + wanted.getImageDigest() + "\"");
     }
     var passing = received.image(wanted.getImageDigest());
     if (passing.isPresent()) {
-      Optional<InputStream> part = passing.get().open(wanted.getDigest(), wanted.getOffset());
-      if (part.isPresent()) {
-        return part.get();
+      Optional<InputStream> blob = passing.get().open(wanted.getDigest(), wanted.getOffset());
+      if (blob.isPresent()) {
+        return blob.get();
       }
     }
     String id = require(wanted.getImageDigest());

@@ -135,7 +135,7 @@ public final class ImageTransfer implements BlobSources {
     exchange.images().removeName(new EngineImages.PassingName(exchange.registry().address(), manifest.digest()).text());
   }
 
-  /** Ends {@link #run}. Parts that are coming are kept for a while. */
+  /** Ends {@link #run}. Blobs that are coming are kept for a while. */
   public void cancel() {
     cancelled = true;
     download.close();

@@ -1,7 +1,7 @@
 package io.swarmd.network.kernel.linux;
 
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.network.kernel.Abilities;
+import io.swarmd.network.kernel.KernelCapabilities;
 import io.swarmd.network.kernel.KernelRefusal;
 import io.swarmd.network.kernel.PolicyRule;
 import io.swarmd.network.kernel.Vxlan;
@@ -31,17 +31,17 @@ final class CapabilityCheck {
 
   private CapabilityCheck() {}
 
-  static Abilities ofThisMachine() {
+  static KernelCapabilities ofThisMachine() {
     if (!System.getProperty("os.name").equals("Linux")) {
-      return new Abilities(List.of("networks between nodes take Linux"));
+      return new KernelCapabilities(List.of("networks between nodes take Linux"));
     }
     CapabilityCheck trial = new CapabilityCheck();
     try (LinuxNamespace namespace = NamedNamespaces.createNameless(Map.of())) {
       NamedNamespaces.shareFolder();
       trial.run(new LinuxKernel().own(), namespace);
-      return new Abilities(List.copyOf(trial.missing));
+      return new KernelCapabilities(List.copyOf(trial.missing));
     } catch (KernelRefusal refusal) {
-      return new Abilities(List.of(message("network namespaces", refusal)));
+      return new KernelCapabilities(List.of(message("network namespaces", refusal)));
     }
   }
 

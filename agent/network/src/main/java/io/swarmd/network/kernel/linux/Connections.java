@@ -50,7 +50,7 @@ final class Connections {
    *     client may be waiting for an answer
    * @param deletion the request that deletes the entry
    */
-  record Tracked(int protocol, Ends original, boolean waiting, Message deletion) {}
+  record Tracked(int protocol, ConnectionTuple original, boolean waiting, Message deletion) {}
 
   private Connections() {}
 
@@ -133,7 +133,7 @@ final class Connections {
     Attributes asked = connection.nested(CTA_TUPLE_ORIG);
     Attributes addresses = asked.nested(CTA_TUPLE_IP);
     Attributes ports = asked.nested(CTA_TUPLE_PROTO);
-    Ends ends = new Ends(addresses.address(source(family)).orElseThrow(), ports.port(CTA_PROTO_SRC_PORT),
+    ConnectionTuple ends = new ConnectionTuple(addresses.address(source(family)).orElseThrow(), ports.port(CTA_PROTO_SRC_PORT),
         addresses.address(source(family) + 1).orElseThrow(), ports.port(CTA_PROTO_DST_PORT));
     boolean open = connection.nested(CTA_PROTOINFO).nested(CTA_PROTOINFO_TCP).integer(CTA_PROTOINFO_TCP_STATE) == ESTABLISHED;
     return new Tracked(

@@ -1,7 +1,7 @@
 package io.swarmd.network.kernel.linux;
 
-import io.swarmd.network.kernel.Abilities;
 import io.swarmd.network.kernel.Kernel;
+import io.swarmd.network.kernel.KernelCapabilities;
 import io.swarmd.network.kernel.NetworkNamespace;
 import java.nio.file.Path;
 import java.util.Map;
@@ -15,7 +15,7 @@ public final class LinuxKernel implements Kernel {
   }
 
   @Override
-  public Abilities abilities() {
+  public KernelCapabilities abilities() {
     return CapabilityCheck.ofThisMachine();
   }
 

@@ -47,7 +47,7 @@ final class LinuxNamespace implements NetworkNamespace {
 
   private volatile NamespaceFile file;
   private final NetlinkSocket route;
-  private final Usage usage;
+  private final ReferenceCount usage;
   private final AtomicInteger ownChanges = new AtomicInteger();
   /** The socket for packet rules and connection tracking, opened at the first use. */
   private Optional<NetlinkSocket> netfilter = Optional.empty();
@@ -60,14 +60,14 @@ final class LinuxNamespace implements NetworkNamespace {
       file.close();
       throw refused;
     }
-    this.usage = new Usage(file.path().toString(), this::release);
+    this.usage = new ReferenceCount(file.path().toString(), this::release);
   }
 
   /** @param route a socket that was opened in the namespace */
   LinuxNamespace(NamespaceFile file, NetlinkSocket route) {
     this.file = file;
     this.route = route;
-    this.usage = new Usage(file.path().toString(), this::release);
+    this.usage = new ReferenceCount(file.path().toString(), this::release);
   }
 
   @Override

@@ -28,11 +28,11 @@ final class LostConnections {
     if (lost.isEmpty()) {
       return;
     }
-    Set<Ends> original = lost.stream().map(Connections.Tracked::original).collect(Collectors.toSet());
+    Set<ConnectionTuple> original = lost.stream().map(Connections.Tracked::original).collect(Collectors.toSet());
     Set<IpAddress> gone = Set.copyOf(sentTo);
     closeSockets(namespace, ends -> original.contains(ends) || gone.contains(ends.other()));
     Connections.forget(tracking, lost);
-    List<Ends> waiting =
+    List<ConnectionTuple> waiting =
         lost.stream().filter(Connections.Tracked::waiting).map(Connections.Tracked::original).toList();
     if (!waiting.isEmpty()) {
       namespace.inside(() -> StrayAcknowledgement.toAll(waiting));
@@ -40,7 +40,7 @@ final class LostConnections {
   }
 
   /** Closes the sockets of local programs. If the kernel does not support that, they notice the end on their own. */
-  private static void closeSockets(LinuxNamespace namespace, Predicate<Ends> meant) {
+  private static void closeSockets(LinuxNamespace namespace, Predicate<ConnectionTuple> meant) {
     try (NetlinkSocket sockets = namespace.inside(() -> new NetlinkSocket(NetlinkSocket.SOCKETS))) {
       ProgramSockets.close(sockets, meant);
     } catch (KernelRefusal unable) {
@@ -66,12 +66,12 @@ final class LostConnections {
     private StrayAcknowledgement() {}
 
     /** Notifies clients that connected to an address of the calling thread's namespace. Other connections are skipped. */
-    static Void toAll(List<Ends> connections) {
+    static Void toAll(List<ConnectionTuple> connections) {
       connections.forEach(StrayAcknowledgement::send);
       return null;
     }
 
-    private static void send(Ends connection) {
+    private static void send(ConnectionTuple connection) {
       int socket = SystemCalls.rawSocket(Family.of(connection.own()), Connections.TCP);
       if (socket < 0) {
         return;
@@ -93,7 +93,7 @@ final class LostConnections {
       return name.array();
     }
 
-    static byte[] segment(Ends connection) {
+    static byte[] segment(ConnectionTuple connection) {
       ByteBuffer segment = ByteBuffer.allocate(BYTES)
           .putShort((short) connection.otherPort()).putShort((short) connection.ownPort())
           .putInt(ThreadLocalRandom.current().nextInt()).putInt(0).put(HEADER_WORDS).put(ACKNOWLEDGES);

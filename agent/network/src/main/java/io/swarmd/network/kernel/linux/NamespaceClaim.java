@@ -23,7 +23,7 @@ final class NamespaceClaim {
     int socket = Errno.check(SystemCalls.rawSocket(AF_UNIX, 0), tried);
     int result = SystemCalls.bind(socket, address(name));
     if (result == 0) {
-      return Optional.of(new Usage(name, () -> SystemCalls.close(socket))::close);
+      return Optional.of(new ReferenceCount(name, () -> SystemCalls.close(socket))::close);
     }
     SystemCalls.close(socket);
     if (result != -Errno.EADDRINUSE) {

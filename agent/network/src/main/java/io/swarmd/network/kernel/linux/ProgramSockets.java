@@ -23,9 +23,9 @@ final class ProgramSockets {
 
   private record Open(int family, byte[] key) {
 
-    Ends ends() {
+    ConnectionTuple ends() {
       ByteBuffer fields = ByteBuffer.wrap(key).order(ByteOrder.BIG_ENDIAN);
-      return new Ends(address(fields, 4), fields.getShort(0) & 0xFFFF,
+      return new ConnectionTuple(address(fields, 4), fields.getShort(0) & 0xFFFF,
           address(fields, 4 + ADDRESS_BYTES), fields.getShort(2) & 0xFFFF);
     }
 
@@ -48,7 +48,7 @@ final class ProgramSockets {
    * Closes the matching TCP connections. Their programs get an error at once, instead of waiting for a missing peer until their
    * own timeout. Kernels without support for this ignore the request.
    */
-  static void close(NetlinkSocket socket, Predicate<Ends> meant) {
+  static void close(NetlinkSocket socket, Predicate<ConnectionTuple> meant) {
     socket.send(Stream.of(Family.IPV4, Family.IPV6).flatMap(family -> open(socket, family, Connections.TCP, RECEIVING).stream())
         .filter(open -> meant.test(open.ends()))
         .map(open -> request(DESTROY, Message.ACKNOWLEDGE, open.family(), Connections.TCP, RECEIVING, open.key())).toList());

@@ -2,7 +2,7 @@ package io.swarmd.network.kernel.linux;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.network.kernel.Abilities;
+import io.swarmd.network.kernel.KernelCapabilities;
 import io.swarmd.testtools.Tools;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +29,7 @@ class AbilitiesTest {
   @Test
   void rootMayDoAllThatTheKernelCan() {
     Namespaces.needNftables();
-    Abilities abilities = namespaces.kernel.abilities();
+    KernelCapabilities abilities = namespaces.kernel.abilities();
     assertThat(abilities.missing()).allMatch(reason -> reason.startsWith("the kernel has no "));
     assertThat(namespaces.kernel.abilities()).isEqualTo(abilities);
   }
@@ -43,6 +43,6 @@ class AbilitiesTest {
         .redirectErrorStream(true).start();
     String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     String reason = "this process may not make network namespaces: run swarmd as root";
-    assertThat(printed).contains(new Abilities(List.of(reason)).toString());
+    assertThat(printed).contains(new KernelCapabilities(List.of(reason)).toString());
   }
 }

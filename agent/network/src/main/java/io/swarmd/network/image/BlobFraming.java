@@ -1,0 +1,97 @@
+package io.swarmd.network.image;
+
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+
+/**
+ * The form in which a blob of an image travels between two nodes: blocks, each after its length, and an empty one at the end.
+ * So a blob that broke off never looks whole.
+ */
+final class BlobFraming {
+
+  private static final int MAX_BYTES = 1 << 24;
+
+  private BlobFraming() {}
+
+  static final class Output extends OutputStream {
+
+    private final DataOutputStream connection;
+
+    Output(OutputStream connection) {
+      this.connection = new DataOutputStream(connection);
+    }
+
+    @Override
+    public void write(int one) throws IOException {
+      write(new byte[] {(byte) one}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      for (int sent = 0; sent < length; sent += MAX_BYTES) {
+        int block = Math.min(MAX_BYTES, length - sent);
+        connection.writeInt(block);
+        connection.write(bytes, offset + sent, block);
+      }
+    }
+
+    /** Says that the blob is complete. */
+    void end() throws IOException {
+      connection.writeInt(0);
+      connection.flush();
+    }
+  }
+
+  /** Fails where a blob breaks off. */
+  static final class Input extends InputStream {
+
+    private final DataInputStream connection;
+    private final Closeable whole;
+    private int left;
+    private boolean over;
+
+    /** @param whole closed with this stream, without a word to the other node */
+    Input(InputStream connection, Closeable whole) {
+      this.connection = new DataInputStream(connection);
+      this.whole = whole;
+    }
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+      if (length == 0) {
+        return 0;
+      }
+      if (left == 0 && !over) {
+        left = connection.readInt();
+        over = left == 0;
+        if (left < 0 || left > MAX_BYTES) {
+          throw new IOException("the other node sends something else than an image");
+        }
+      }
+      if (over) {
+        return -1;
+      }
+      int taken = connection.read(target, offset, Math.min(length, left));
+      if (taken < 0) {
+        throw new IOException("the other node closed the connection");
+      }
+      left -= taken;
+      return taken;
+    }
+
+    @Override
+    public void close() throws IOException {
+      whole.close();
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package io.swarmd.network.names;
+
+import io.swarmd.loop.Environment;
+import io.swarmd.network.names.rule.Directory;
+import io.swarmd.network.names.rule.Rules;
+import io.swarmd.network.names.rule.Verdict;
+import io.swarmd.network.names.wire.Answer;
+import io.swarmd.network.names.wire.Received.Question;
+import io.swarmd.network.state.ClusterNetworks;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Supplier;
+import org.xbill.DNS.Record;
+
+/** Answers DNS queries: at once if the current state is enough, else after a wait. */
+final class QueryHandler {
+
+  /**
+   * The longest wait for missing information. Clients repeat a query after 5 s and Docker Engine gives up after 4 s, while
+   * writing the rules of many containers that start together takes seconds.
+   */
+  private static final Duration MAX_WAIT = Duration.ofMillis(3800);
+
+  private final Environment environment;
+  private final ChangeSignal changeSignal;
+  private volatile Directory directory = Directory.of(ClusterNetworks.NOTHING);
+
+  QueryHandler(Environment environment, ChangeSignal changeSignal) {
+    this.environment = environment;
+    this.changeSignal = changeSignal;
+  }
+
+  synchronized void update(ClusterNetworks networks) {
+    directory = directory.after(networks);
+    changeSignal.announce();
+  }
+
+  Directory directory() {
+    return directory;
+  }
+
+  /** Returns the answer if no waiting is needed. */
+  Optional<byte[]> answerNow(Question question, QuerySource source, int limit) {
+    return encode(question, decide(question, source), limit);
+  }
+
+  /** Returns the answer, and may block for seconds. The client's task may become known meanwhile. */
+  byte[] answerWaiting(Question question, Supplier<QuerySource> client, int limit) {
+    long end = environment.monotonicNanos() + MAX_WAIT.toNanos();
+    long counted = changeSignal.count();
+    QuerySource source = client.get();
+    Verdict verdict = decide(question, source);
+    while (verdict instanceof Verdict.Soon pending) {
+      if (changeSignal.await(counted, end - environment.monotonicNanos())) {
+        counted = changeSignal.count();
+        source = client.get();
+        verdict = decide(question, source);
+      } else {
+        verdict = pending.otherwise();
+      }
+    }
+    QueryQuota quota = source.quota();
+    return encode(question, verdict, limit).orElseGet(() -> quota.outside().ask(question)
+        .map(answer -> Answer.passedOn(question, answer, limit)).orElseGet(() -> Answer.failure(question)));
+  }
+
+  private Verdict decide(Question question, QuerySource source) {
+    return new Rules(source.context(), source.ready(), directory).answer(question.asked());
+  }
+
+  private Optional<byte[]> encode(Question question, Verdict verdict, int limit) {
+    return switch (verdict) {
+      case Verdict.Known known -> Optional.of(Answer.known(question, shuffled(known.answers()), known.additional(), limit));
+      case Verdict.Nobody nobody -> Optional.of(Answer.nobody(question));
+      case Verdict.Unable unable -> Optional.of(Answer.failure(question));
+      case Verdict.Outside outside -> Optional.empty();
+      case Verdict.Soon pending -> Optional.empty();
+    };
+  }
+
+  /** Shuffles the addresses, because clients take the first. So each address gets the same share of clients. */
+  private List<Record> shuffled(List<Record> records) {
+    List<Record> shuffled = new ArrayList<>(records);
+    Collections.shuffle(shuffled, Random.from(environment.random()));
+    return shuffled;
+  }
+}

@@ -1,0 +1,37 @@
+package io.swarmd.network.names;
+
+import io.swarmd.network.kernel.NetworkNamespace;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.Channel;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.ServerSocketChannel;
+import java.util.List;
+
+/** The UDP and TCP sockets for queries to one address. */
+record QuerySockets(InetSocketAddress address, DatagramChannel packets, ServerSocketChannel connections) {
+
+  /** Opens both sockets or none. */
+  static QuerySockets open(NetworkNamespace namespace, InetSocketAddress address) {
+    DatagramChannel packets = namespace.datagram(address);
+    try {
+      return new QuerySockets(address, packets, namespace.listen(address));
+    } catch (RuntimeException refused) {
+      close(packets);
+      throw refused;
+    }
+  }
+
+  List<Channel> channels() {
+    return List.of(packets, connections);
+  }
+
+  private static void close(Channel channel) {
+    try {
+      channel.close();
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+  }
+}

@@ -1,0 +1,460 @@
+package io.swarmd.network.overlay;
+
+import io.swarmd.api.v1.NetworkEndpoint;
+import io.swarmd.model.address.IpAddress;
+import io.swarmd.network.kernel.Forwarding;
+import io.swarmd.network.kernel.KernelObject;
+import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.Link;
+import io.swarmd.network.kernel.LinkAddress;
+import io.swarmd.network.kernel.Neighbour;
+import io.swarmd.network.kernel.NetworkNamespace;
+import io.swarmd.network.kernel.PolicyRule;
+import io.swarmd.network.kernel.Route;
+import io.swarmd.network.kernel.Vxlan;
+import io.swarmd.network.state.ClusterNetworks;
+import io.swarmd.network.state.Differences;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * One overlay network in its namespace on this node. It remembers the kernel's state, so the cost of an update depends only on
+ * what changed. It takes over what an earlier daemon left and keeps those entries until managers send others. Methods block. Not
+ * thread-safe.
+ */
+public final class LocalOverlay implements AutoCloseable {
+
+  /** The host's packet filter would see only half of the bridged traffic, and the gateway address must not route. */
+  private static final Map<String, String> OFF = Map.of(
+      "bridge/bridge-nf-call-iptables", "0", "bridge/bridge-nf-call-ip6tables", "0", "bridge/bridge-nf-call-arptables", "0",
+      "ipv4/ip_forward", "0", "ipv6/conf/all/forwarding", "0");
+
+  private static final int USUAL_PORT = 4789;
+
+  private final NetworkNamespace inside;
+  private final Families families;
+  private final Set<String> ports = new HashSet<>();
+  private OverlaySettings settings;
+  private Uplinks uplinks;
+  private Set<KernelObject> peers;
+  /** Whether there is an interface to other sites. */
+  private boolean sites;
+  /** The members on other nodes; empty until managers have sent them. */
+  private Optional<ReachedPeers> reachedPeers = Optional.empty();
+  private Set<KernelObject> current = new HashSet<>();
+  private Optional<InnerAddress> ownAddress = Optional.empty();
+
+  /**
+   * Creates whatever is missing of a network.
+   *
+   * @param inside the network's namespace, closed with this object
+   */
+  public LocalOverlay(NetworkNamespace inside, Families families, OverlaySettings settings, Uplinks uplinks) {
+    this.inside = inside;
+    this.families = families;
+    this.settings = settings;
+    this.uplinks = uplinks;
+    this.peers = ours(inside.read()).stream()
+        .filter(object -> object instanceof Neighbour || object instanceof Forwarding).collect(Collectors.toSet());
+    repair();
+  }
+
+  public OverlaySettings settings() {
+    return settings;
+  }
+
+  public NetworkNamespace namespace() {
+    return inside;
+  }
+
+  public int mtu() {
+    return settings.mtuOver(uplinks.usual().underlay());
+  }
+
+  /** Applies new settings or new ways to other nodes. */
+  public void settle(OverlaySettings newSettings, Uplinks newUplinks) {
+    if (!newSettings.equals(settings) || !newUplinks.equals(uplinks)) {
+      if (newUplinks.usual().namespace() != uplinks.usual().namespace()) {
+        removeLink(OverlayState.VXLAN);
+      }
+      settings = newSettings;
+      uplinks = newUplinks;
+      repair();
+    }
+  }
+
+  /**
+   * Updates the members on other nodes.
+   *
+   * @param place this node's own position
+   */
+  public void follow(ClusterNetworks latest, String networkId, Peers place) {
+    boolean first = reachedPeers.isEmpty();
+    ReachedPeers reached = reachedPeers.orElseGet(() -> new ReachedPeers(networkId));
+    reachedPeers = Optional.of(reached);
+    ReachedPeers.Change change = reached.follow(latest, place);
+    if (first) {
+      replacePeers(change.put());
+    } else {
+      peers.removeAll(change.removed());
+      peers.addAll(change.put());
+      addSites(change.put());
+      make(Plan.between(known(change.removed()), known(change.put())));
+      current.removeAll(change.removed());
+      current.addAll(known(change.put()));
+    }
+  }
+
+  private Set<KernelObject> known(Set<KernelObject> objects) {
+    return objects.stream().filter(families::know).collect(Collectors.toSet());
+  }
+
+  /** Replaces all entries for members on other nodes. */
+  void replacePeers(Set<KernelObject> others) {
+    peers = new HashSet<>(others);
+    addSites(others);
+    change();
+  }
+
+  /** Repairs differences from the kernel's actual state. Returns their number. */
+  public int repair() {
+    inside.setWhereKnown(OFF);
+    inside.addBridge(OverlayState.BRIDGE);
+    readState();
+    if (settings.port().isPresent() || current.stream().noneMatch(LocalOverlay::isVxlan)) {
+      boolean made = addVxlan(OverlayState.VXLAN, settings.vxlanId(), uplinks.usual());
+      for (Segment segment : settings.further()) {
+        made |= addVxlan(segment.link(), segment.vxlanId(), uplinks.usual());
+      }
+      sites = peers.stream().anyMatch(LocalOverlay::isInOtherSite);
+      if (sites) {
+        made |= addSites();
+      } else if (current.removeIf(object -> object instanceof Link link && link.name().equals(OverlayState.SITES))) {
+        removeLink(OverlayState.SITES);
+      }
+      if (made) {
+        readState();
+      }
+    }
+    int changes = change();
+    if (sites) {
+      separate();
+    }
+    return changes;
+  }
+
+  /** Stops frames from other nodes from going on to other nodes: while a task moves, they could go round for ever. */
+  private void separate() {
+    inside.isolate(OverlayState.VXLAN);
+    inside.isolate(OverlayState.SITES);
+  }
+
+  private void removeLink(String name) {
+    inside.change(List.of(new Link(name, 0, Optional.empty(), Optional.empty())), List.of());
+  }
+
+  private boolean addVxlan(String name, int id, Uplinks.Uplink uplink) {
+    return uplink.namespace().addVxlan(
+        new Vxlan(name, id, settings.port().orElse(USUAL_PORT), uplink.underlay().address(), mtu()), inside);
+  }
+
+  /** Creates the interface to other sites for the first member there. */
+  private void addSites(Set<KernelObject> put) {
+    if (!sites && put.stream().anyMatch(LocalOverlay::isInOtherSite)) {
+      addSites();
+      Link link = new Link(OverlayState.SITES, mtu(), Optional.empty(), Optional.of(OverlayState.BRIDGE));
+      inside.change(List.of(), List.of(link));
+      current.add(link);
+      sites = true;
+      separate();
+    }
+  }
+
+  private boolean addSites() {
+    Uplinks.Uplink tunnel = uplinks.tunnel().orElseThrow(() ->
+        new IllegalStateException("this node has no tunnel to other sites, where tasks of network " + settings.name() + " are"));
+    return addVxlan(OverlayState.SITES, settings.vxlanId(), tunnel);
+  }
+
+  private static boolean isInOtherSite(KernelObject entry) {
+    return entry instanceof Forwarding forwarding && forwarding.link().equals(OverlayState.SITES);
+  }
+
+  private static boolean isVxlan(KernelObject object) {
+    return object instanceof Link link && isVxlan(link.name());
+  }
+
+  /** Returns whether the interface is a VXLAN interface of an overlay network. */
+  public static boolean isVxlan(String link) {
+    return OverlayState.isVxlan(link);
+  }
+
+  private void readState() {
+    current = ours(inside.read());
+    updatePorts(current);
+  }
+
+  private void updatePorts(Collection<? extends KernelObject> objects) {
+    ports.clear();
+    objects.stream().filter(LocalOverlay::leadsToSomebody).forEach(port -> ports.add(((Link) port).name()));
+  }
+
+  /** Returns whether an object in a network's namespace is a bridge port of a task or of the node itself. */
+  public static boolean leadsToSomebody(KernelObject object) {
+    return object instanceof Link link && link.name().startsWith(OverlayState.PORT);
+  }
+
+  private int change() {
+    Set<KernelObject> wanted = OverlayState.wanted(settings, mtu(), ports, sites, ownAddress);
+    wanted.addAll(peers);
+    wanted.removeIf(object -> !families.know(object));
+    Plan plan = Plan.between(current, wanted);
+    make(plan);
+    current = wanted;
+    return plan.size();
+  }
+
+  private void make(Plan plan) {
+    if (!plan.isEmpty()) {
+      try {
+        inside.change(plan.removed(), plan.put());
+      } catch (KernelRefusal refusal) {
+        readState();
+        throw refusal;
+      }
+    }
+  }
+
+  private static Set<KernelObject> ours(Collection<KernelObject> actual) {
+    return actual.stream().filter(object -> switch (object) {
+      case Link link -> true;
+      case LinkAddress address -> address.link().equals(OverlayState.BRIDGE);
+      case Neighbour neighbour -> OverlayState.isVxlan(neighbour.link());
+      case Forwarding forwarding -> OverlayState.isVxlan(forwarding.link());
+      default -> false;
+    }).collect(Collectors.toCollection(HashSet::new));
+  }
+
+  /**
+   * Creates an interface in advance for a later member. It is not attached to the bridge before {@link #admit}, and does not keep
+   * the network in use.
+   *
+   * @param name the temporary name of its peer, which must differ from those of bridge ports
+   */
+  public void expect(String name, NetworkNamespace place, String link) {
+    place.addVeth(link, inside, name, mtu());
+  }
+
+  /** Renames an interface that was created in advance, before its member calls {@link #join} with this port. */
+  public void admit(String name, String port) {
+    inside.rename(name, port);
+  }
+
+  /**
+   * Connects a member on this node to the bridge.
+   *
+   * @param port the bridge port, whose name begins with {@link OverlayState#PORT}
+   * @param place the namespace of the member's interface
+   * @param wanted the state that the member's interface must have
+   */
+  public void join(String port, NetworkNamespace place, String link, List<KernelObject> wanted) {
+    place.addVeth(link, inside, port, mtu());
+    Link end = new Link(port, mtu(), Optional.empty(), Optional.of(OverlayState.BRIDGE));
+    inside.change(List.of(), List.of(end));
+    place.change(List.of(), wanted.stream().filter(families::know).toList());
+    ports.add(port);
+    current.add(end);
+  }
+
+  /**
+   * Lets other nodes reach swarmd in this namespace, which is that of the ingress network.
+   *
+   * @param leg this node's addresses in the network, with the prefix length of their subnet
+   * @return the address at which they do
+   */
+  public Optional<IpAddress> reach(List<String> leg) {
+    Optional<InnerAddress> wanted = InnerAddress.of(leg);
+    if (!wanted.equals(ownAddress)) {
+      ownAddress = wanted;
+      change();
+    }
+    return wanted.map(InnerAddress::address);
+  }
+
+  /** Deletes a bridge port and its peer. Missing ones are ignored. */
+  public void part(String port) {
+    removeLink(port);
+    ports.remove(port);
+  }
+
+  /** Returns the bridge ports of members on this node, as last read. */
+  public Set<String> ports() {
+    return Set.copyOf(ports);
+  }
+
+  /** Returns whether the kernel has a bridge port of a member. Ports disappear on their own with the member's namespace. */
+  public boolean isUsed() {
+    updatePorts(inside.links());
+    return !ports.isEmpty();
+  }
+
+  /** Closes the namespace handle. Traffic continues. */
+  @Override
+  public void close() {
+    inside.close();
+  }
+
+  /**
+   * The members of one network on other nodes, and where they are. The cost of an update depends only on what changed: one more
+   * task costs the same with ten and with ten thousand tasks.
+   */
+  static final class ReachedPeers {
+
+    /** The difference between the previous and the current entries. */
+    record Change(Set<KernelObject> removed, Set<KernelObject> put) {}
+
+    private final String networkId;
+    private final Map<String, Map<String, NetworkEndpoint>> tasksByAddress = new HashMap<>();
+    /** The entries by the first address of a task, or by the id of a node. */
+    private final Map<String, Set<KernelObject>> entries = new HashMap<>();
+    private ClusterNetworks state = ClusterNetworks.NOTHING;
+    private Peers from = new Peers("", Optional.empty(), false, List.of(), new Peers.TunnelUse.Nowhere());
+
+    ReachedPeers(String networkId) {
+      this.networkId = networkId;
+    }
+
+    /** @param place this node's own position, which determines the members it reaches */
+    Change follow(ClusterNetworks next, Peers place) {
+      Set<String> touched = new HashSet<>();
+      if (!place.equals(from)) {
+        touched.addAll(entries.keySet());
+        tasksByAddress.clear();
+        state = ClusterNetworks.NOTHING;
+        from = place;
+      }
+      Set<String> moved = new HashSet<>();
+      Differences.between(state.nodes(), next.nodes(), node -> false, (was, is) -> {
+        String id = is.or(() -> was).orElseThrow().getNodeId();
+        touched.add(id);
+        if (!was.flatMap(from::target).equals(is.flatMap(from::target))) {
+          moved.add(id);
+        }
+      });
+      Differences.between(state.members(networkId).endpoints(), next.members(networkId).endpoints(),
+          task -> moved.contains(task.getNodeId()), (was, is) -> {
+            was.ifPresent(task -> tasksAt(task, touched).remove(task.getTaskId()));
+            is.ifPresent(task -> tasksAt(task, touched).put(task.getTaskId(), task));
+          });
+      state = next;
+      return updateEntries(touched);
+    }
+
+    private Map<String, NetworkEndpoint> tasksAt(NetworkEndpoint task, Set<String> touched) {
+      String address = task.getAddressesCount() == 0 ? "" : task.getAddresses(0);
+      touched.add(address);
+      return tasksByAddress.computeIfAbsent(address, any -> new HashMap<>());
+    }
+
+    private Change updateEntries(Set<String> touched) {
+      Set<KernelObject> removed = new HashSet<>();
+      Set<KernelObject> put = new HashSet<>();
+      for (String key : touched) {
+        tasksByAddress.remove(key, Map.of());
+        Set<KernelObject> now = state.nodes().containsKey(key) ? from.to(state.nodes().get(key)) : owner(key)
+            .map(task -> from.to(task, state.nodes().get(task.getNodeId()))).orElse(Set.of());
+        Set<KernelObject> before = now.isEmpty() ? entries.remove(key) : entries.put(key, now);
+        removed.addAll(before == null ? Set.of() : before);
+        put.addAll(now);
+      }
+      Set<KernelObject> same = new HashSet<>(removed);
+      same.retainAll(put);
+      removed.removeAll(same);
+      put.removeAll(same);
+      return new Change(removed, put);
+    }
+
+    /**
+     * Returns the task that owns an address. Two tasks may have the same address for a moment after it was reassigned; the one
+     * that takes connections owns it.
+     */
+    private Optional<NetworkEndpoint> owner(String address) {
+      Collection<NetworkEndpoint> tasks = tasksByAddress.getOrDefault(address, Map.of()).values();
+      return tasks.stream().filter(NetworkEndpoint::getServing).findFirst().or(() -> tasks.stream().findFirst());
+    }
+  }
+
+  /**
+   * The changes that turn a namespace's actual state into the wanted one. Objects with the same key and other values are replaced
+   * in place, so they are never missing. Interfaces are never removed here: they disappear with the member they lead to.
+   */
+  private record Plan(List<KernelObject> removed, List<KernelObject> put) {
+
+    /** Identifies an object regardless of its values. */
+    private record Key(Class<?> kind, Object name, Object part) {
+
+      static Key of(KernelObject object) {
+        return switch (object) {
+          case Link link -> new Key(Link.class, link.name(), "");
+          case LinkAddress held -> new Key(LinkAddress.class, held.link(), held.address());
+          case Neighbour neighbour -> new Key(Neighbour.class, neighbour.link(), neighbour.address());
+          case Forwarding forwarding -> new Key(Forwarding.class, forwarding.link(), forwarding.mac());
+          case Route route -> new Key(Route.class, route.table(), route.destination());
+          case PolicyRule rule -> new Key(PolicyRule.class, rule, "");
+        };
+      }
+    }
+
+    /** @param actual only objects that swarmd manages, since all others would be removed */
+    static Plan between(Collection<KernelObject> actual, Collection<KernelObject> wanted) {
+      Map<Key, KernelObject> there = byKey(actual);
+      Map<Key, KernelObject> should = byKey(wanted);
+      return new Plan(
+          there.entrySet().stream().filter(held -> !should.containsKey(held.getKey()) && !(held.getValue() instanceof Link))
+              .map(Map.Entry::getValue).toList(),
+          should.entrySet().stream().filter(want -> !satisfies(there.get(want.getKey()), want.getValue()))
+              .map(Map.Entry::getValue).sorted(Comparator.comparing(Plan::order)).toList());
+    }
+
+    private static Map<Key, KernelObject> byKey(Collection<KernelObject> objects) {
+      Map<Key, KernelObject> byKey = new HashMap<>();
+      objects.forEach(object -> byKey.put(Key.of(object), object));
+      return byKey;
+    }
+
+    /** Returns whether an object is as wanted. Unset values of a wanted interface match any value. */
+    private static boolean satisfies(KernelObject actual, KernelObject wanted) {
+      if (actual instanceof Link there && wanted instanceof Link link) {
+        return (link.mtu() == 0 || link.mtu() == there.mtu())
+            && (link.mac().isEmpty() || link.mac().equals(there.mac()))
+            && link.bridge().equals(there.bridge());
+      }
+      return wanted.equals(actual);
+    }
+
+    /** Interfaces come first, because the other objects refer to them. */
+    private static int order(KernelObject object) {
+      return switch (object) {
+        case Link link -> 0;
+        case LinkAddress held -> 1;
+        default -> 2;
+      };
+    }
+
+    boolean isEmpty() {
+      return removed.isEmpty() && put.isEmpty();
+    }
+
+    /** Returns the number of changed objects. */
+    int size() {
+      return removed.size() + put.size();
+    }
+  }
+}

@@ -1,0 +1,123 @@
+package io.swarmd.network.tunnel;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Finds nodes that this one cannot reach directly. WireGuard answers all data within 10 s, even if the receiver has nothing to
+ * say, so a longer silence means that packets do not arrive. A node that answers again is on probation for a while, and longer
+ * each time it falls silent again: both ends take another way whenever this changes.
+ */
+final class ReachabilityDetector {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+  /** For a node that opens the connection itself: it may have another port since a moment, until it sends again after 25 s. */
+  private static final Duration PATIENCE_WITH_CALLERS = Duration.ofSeconds(30);
+
+  private static final Duration FIRST_PROBATION = Duration.ofSeconds(30);
+  private static final Duration LONGEST_PROBATION = Duration.ofMinutes(10);
+
+  /** A packet without data, which is not answered. */
+  private static final int KEEP_ALIVE_BYTES = 32;
+
+  private final Map<String, Peer> peers = new HashMap<>();
+
+  /** @param unreachable the nodes that were unreachable when the daemon last ran */
+  ReachabilityDetector(Set<String> unreachable) {
+    unreachable.forEach(id -> peers.computeIfAbsent(id, any -> new Peer()).fall());
+  }
+
+  /**
+   * Compares the traffic with that of the previous call.
+   *
+   * @param now of a clock that never goes back
+   * @param found the nodes that should answer, by id
+   * @param settings the same nodes, as they should be
+   * @param relays the nodes that forward packets meanwhile. There is no probation while none of them answers
+   */
+  void look(Duration now, Map<String, PeerStatus> found, Map<String, TunnelPeer> settings, Set<String> relays) {
+    peers.keySet().retainAll(found.keySet());
+    found.forEach((id, status) -> peers.computeIfAbsent(id, any -> new Peer())
+        .look(now, status, settings.get(id).endpoint().isPresent() ? PATIENCE : PATIENCE_WITH_CALLERS));
+    if (unreachable().containsAll(relays)) {
+      peers.values().forEach(peer -> peer.endProbation(now));
+    }
+  }
+
+  /** Returns the ids of nodes that do not answer. */
+  Set<String> unreachable() {
+    Set<String> unreachable = new TreeSet<>();
+    peers.forEach((id, peer) -> {
+      if (peer.unreachable) {
+        unreachable.add(id);
+      }
+    });
+    return unreachable;
+  }
+
+  private static final class Peer {
+
+    private Optional<PeerStatus> before = Optional.empty();
+    private Optional<Duration> askedAt = Optional.empty();
+    private Optional<Duration> answeredAt = Optional.empty();
+    private boolean unreachable;
+    /** While it is unreachable: since when it answers again. */
+    private Optional<Duration> backSince = Optional.empty();
+    private Optional<Duration> recoveredAt = Optional.empty();
+    private Duration probation = FIRST_PROBATION;
+
+    void fall() {
+      unreachable = true;
+      backSince = Optional.empty();
+    }
+
+    void look(Duration now, PeerStatus status, Duration patience) {
+      PeerStatus last = before.orElse(status);
+      before = Optional.of(status);
+      if (status.receivedBytes() > last.receivedBytes()) {
+        askedAt = Optional.empty();
+        answeredAt = Optional.of(now);
+        backSince = backSince.or(() -> Optional.of(now));
+      } else if (status.sentBytes() - last.sentBytes() > KEEP_ALIVE_BYTES) {
+        askedAt = askedAt.or(() -> Optional.of(now));
+      }
+      boolean silent = isOver(askedAt, patience, now);
+      if (unreachable) {
+        probe(now, silent);
+      } else if (silent) {
+        probation = isOver(recoveredAt, LONGEST_PROBATION, now) || recoveredAt.isEmpty() ? FIRST_PROBATION : doubled();
+        fall();
+      }
+    }
+
+    /** Believes a node that has answered throughout its probation. Both ends send something every 25 s meanwhile. */
+    private void probe(Duration now, boolean silent) {
+      if (silent || isOver(answeredAt, PATIENCE_WITH_CALLERS, now)) {
+        backSince = Optional.empty();
+      } else if (isOver(backSince, probation, now)) {
+        endProbation(now);
+      }
+    }
+
+    void endProbation(Duration now) {
+      if (unreachable && backSince.isPresent()) {
+        unreachable = false;
+        recoveredAt = Optional.of(now);
+      }
+    }
+
+    private Duration doubled() {
+      Duration longer = probation.multipliedBy(2);
+      return longer.compareTo(LONGEST_PROBATION) < 0 ? longer : LONGEST_PROBATION;
+    }
+
+    private static boolean isOver(Optional<Duration> since, Duration time, Duration now) {
+      return since.filter(begin -> now.minus(begin).compareTo(time) >= 0).isPresent();
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.swarmd.network.names;
+
+import static io.swarmd.network.names.Picture.network;
+import static io.swarmd.network.names.Picture.overlay;
+import static io.swarmd.network.names.Picture.service;
+import static io.swarmd.network.names.Picture.task;
+import static io.swarmd.network.names.Picture.taskIn;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.loop.RealEnvironment;
+import io.swarmd.network.names.rule.QueryContext;
+import io.swarmd.network.names.wire.Received;
+import io.swarmd.network.names.wire.Received.Question;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Combinators;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.TextParseException;
+import org.xbill.DNS.Type;
+
+class QueryHandlerTest {
+
+  private static final QuerySource ASKING =
+      new QuerySource(QueryContext.of(taskIn("t", overlay("front", false))), true, new QueryQuota(question -> Optional.empty()));
+
+  private static QueryHandler answering() {
+    QueryHandler answering = new QueryHandler(new RealEnvironment(), new ChangeSignal());
+    answering.update(Picture.of(network("front"), service("front", List.of("web"), "10.0.1.2"),
+        task("front", "web", List.of("web.1"), "10.0.1.9/24")));
+    return answering;
+  }
+
+  /** Generates queries of all types for names that resemble known ones, some with unusual bytes. */
+  @Provide
+  Arbitrary<Question> questions() {
+    Arbitrary<String> label = Arbitraries.oneOf(
+        Arbitraries.of("web", "tasks", "front", "1", "_80", "_tcp", "in-addr", "arpa", "ip6", "WEB", "9", "10", "0"),
+        Arbitraries.integers().between(0, 255).map(code -> String.format("\\\\%03d", code)));
+    return Combinators.combine(label.list().ofMinSize(1).ofMaxSize(36), Arbitraries.integers().between(1, 65_000),
+        Arbitraries.of(Type.A, Type.AAAA, Type.PTR, Type.SRV, Type.MX, Type.ANY)).as((labels, other, known) ->
+            question(String.join(".", labels) + ".", other % 2 == 0 ? other : known)).filter(Optional::isPresent)
+        .map(Optional::get);
+  }
+
+  private static Optional<Question> question(String name, int type) {
+    try {
+      Message query = Message.newQuery(Record.newRecord(Name.fromString(name), type, DClass.IN));
+      // The library would draw another id in each run.
+      query.getHeader().setID(4711);
+      return Received.read(query.toWire(512)) instanceof Question question
+          ? Optional.of(question) : Optional.empty();
+    } catch (TextParseException tooLong) {
+      return Optional.empty();
+    }
+  }
+
+  @Property
+  void everyQuestionHasOneAnswerThatFits(@ForAll("questions") Question question) throws IOException {
+    byte[] answer = answering().answerWaiting(question, () -> ASKING, question.packetLimit());
+
+    assertThat(answer.length).isLessThanOrEqualTo(512);
+    assertThat(new Message(answer).getQuestion()).isEqualTo(question.asked());
+  }
+}

@@ -1,0 +1,95 @@
+package io.swarmd.csi;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.swarmd.api.csi.ControllerGetCapabilitiesRequest;
+import io.swarmd.api.csi.ControllerGetCapabilitiesResponse;
+import io.swarmd.api.csi.ControllerGrpc;
+import io.swarmd.api.csi.ControllerServiceCapability;
+import io.swarmd.api.csi.GetPluginCapabilitiesRequest;
+import io.swarmd.api.csi.IdentityGrpc;
+import io.swarmd.api.csi.NodeGetCapabilitiesRequest;
+import io.swarmd.api.csi.NodeGetCapabilitiesResponse;
+import io.swarmd.api.csi.NodeGetInfoRequest;
+import io.swarmd.api.csi.NodeGetInfoResponse;
+import io.swarmd.api.csi.NodeGrpc;
+import io.swarmd.api.csi.NodeServiceCapability;
+import io.swarmd.api.csi.PluginCapability.Service;
+import io.swarmd.api.csi.ProbeRequest;
+import io.swarmd.loop.FailureCause;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What a CSI plugin can do.
+ *
+ * @param controller empty if its controller runs elsewhere
+ * @param node empty if it cannot mount volumes here, as drivers that are only controllers
+ */
+public record DriverCapabilities(Optional<Controller> controller, Optional<OnNode> node) {
+
+  /**
+   * @param creates whether it makes and deletes volumes
+   * @param attaches whether a volume must be attached to a node before it is mounted there
+   */
+  public record Controller(boolean creates, boolean attaches) {
+
+    /** Of a driver that only mounts what exists. All its instances say so, wherever they run. */
+    public static final Controller NONE = new Controller(false, false);
+
+    public static Controller of(ControllerGetCapabilitiesResponse answer) {
+      return new Controller(has(answer, ControllerServiceCapability.RPC.Type.CREATE_DELETE_VOLUME),
+          has(answer, ControllerServiceCapability.RPC.Type.PUBLISH_UNPUBLISH_VOLUME));
+    }
+
+    private static boolean has(ControllerGetCapabilitiesResponse answer, ControllerServiceCapability.RPC.Type type) {
+      return answer.getCapabilitiesList().stream().anyMatch(capability -> capability.getRpc().getType() == type);
+    }
+  }
+
+  /**
+   * @param stages whether a volume is mounted in a staging folder first
+   * @param info how the driver calls this node, and what it says of it
+   */
+  public record OnNode(boolean stages, NodeGetInfoResponse info) {
+
+    private static boolean stages(NodeGetCapabilitiesResponse answer) {
+      return answer.getCapabilitiesList().stream().anyMatch(
+          capability -> capability.getRpc().getType() == NodeServiceCapability.RPC.Type.STAGE_UNSTAGE_VOLUME);
+    }
+  }
+
+  /** Fails with UNAVAILABLE if the driver is not ready yet. */
+  static CompletableFuture<DriverCapabilities> ask(Driver driver) {
+    return driver.ask(IdentityGrpc.getProbeMethod(), ProbeRequest.getDefaultInstance()).thenCompose(answer -> {
+      if (answer.hasReady() && !answer.getReady().getValue()) {
+        throw Status.UNAVAILABLE.withDescription("the driver is not ready yet").asRuntimeException();
+      }
+      return controller(driver);
+    }).thenCompose(controller -> node(driver).thenApply(node -> new DriverCapabilities(controller, node)));
+  }
+
+  /** Some drivers claim to have a controller also where they were started without it. */
+  private static CompletableFuture<Optional<Controller>> controller(Driver driver) {
+    return driver.ask(IdentityGrpc.getGetPluginCapabilitiesMethod(), GetPluginCapabilitiesRequest.getDefaultInstance())
+        .thenCompose(answer -> answer.getCapabilitiesList().stream()
+            .noneMatch(capability -> capability.getService().getType() == Service.Type.CONTROLLER_SERVICE)
+            ? CompletableFuture.completedFuture(Optional.of(Controller.NONE))
+            : askIfThere(driver, ControllerGrpc.getControllerGetCapabilitiesMethod(),
+                ControllerGetCapabilitiesRequest.getDefaultInstance()).thenApply(found -> found.map(Controller::of)));
+  }
+
+  private static CompletableFuture<Optional<OnNode>> node(Driver driver) {
+    return askIfThere(driver, NodeGrpc.getNodeGetInfoMethod(), NodeGetInfoRequest.getDefaultInstance()).thenCompose(info ->
+        info.isEmpty() ? CompletableFuture.completedFuture(Optional.empty())
+            : driver.ask(NodeGrpc.getNodeGetCapabilitiesMethod(), NodeGetCapabilitiesRequest.getDefaultInstance())
+                .thenApply(answer -> Optional.of(new OnNode(OnNode.stages(answer), info.get()))));
+  }
+
+  /** Empty if the driver does not have the method. */
+  private static <Q, A> CompletableFuture<Optional<A>> askIfThere(Driver driver, MethodDescriptor<Q, A> method, Q request) {
+    return driver.ask(method, request).thenApply(Optional::of).exceptionallyCompose(failure ->
+        Status.fromThrowable(FailureCause.of(failure)).getCode() == Status.Code.UNIMPLEMENTED
+            ? CompletableFuture.completedFuture(Optional.empty()) : CompletableFuture.failedFuture(FailureCause.of(failure)));
+  }
+}

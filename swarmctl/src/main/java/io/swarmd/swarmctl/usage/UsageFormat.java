@@ -1,0 +1,60 @@
+package io.swarmd.swarmctl.usage;
+
+import io.swarmd.api.v1.UsageRates;
+import io.swarmd.model.resource.Amounts;
+import java.math.BigDecimal;
+import java.util.Comparator;
+import java.util.Locale;
+
+/** Formats usage figures. A figure that nobody measured is a dash, as 0 would say that the task is idle. Pure. */
+final class UsageFormat {
+
+  static final String NONE = "-";
+
+  /** By CPU, then by memory; rows without metrics come last. */
+  static final Comparator<UsageRates> BUSIEST_FIRST =
+      Comparator.<UsageRates>comparingDouble(use -> use.hasCpus() ? use.getCpus() : -1)
+          .thenComparingLong(use -> use.hasMemoryBytes() ? use.getMemoryBytes() : -1).reversed();
+
+  /** A billionth of a processor is 10^-7 percent. */
+  private static final int PERCENT_DIGITS = 7;
+
+  private UsageFormat() {}
+
+  /**
+   * In percent of one processor, as {@code docker stats} counts.
+   *
+   * @param mostNanoCpus what may be used; 0 for no limit
+   */
+  static String cpu(UsageRates use, long mostNanoCpus) {
+    String used = use.hasCpus() ? String.format(Locale.ROOT, "%.1f%%", use.getCpus() * 100) : NONE;
+    return mostNanoCpus == 0 ? used
+        : used + " of " + BigDecimal.valueOf(mostNanoCpus, PERCENT_DIGITS).stripTrailingZeros().toPlainString() + "%";
+  }
+
+  /** Takes what may be used in bytes; 0 for no limit. */
+  static String memory(UsageRates use, long mostBytes) {
+    String used = use.hasMemoryBytes() ? Amounts.bytes(use.getMemoryBytes()) : NONE;
+    return mostBytes == 0 ? used : used + " of " + Amounts.bytes(mostBytes);
+  }
+
+  static String received(UsageRates use) {
+    return rate(use.hasReceived(), use.getReceived());
+  }
+
+  static String sent(UsageRates use) {
+    return rate(use.hasSent(), use.getSent());
+  }
+
+  static String read(UsageRates use) {
+    return rate(use.hasDiskRead(), use.getDiskRead());
+  }
+
+  static String written(UsageRates use) {
+    return rate(use.hasDiskWritten(), use.getDiskWritten());
+  }
+
+  private static String rate(boolean isKnown, double bytesPerSecond) {
+    return isKnown ? Amounts.bytes(Math.round(bytesPerSecond)) + "/s" : NONE;
+  }
+}

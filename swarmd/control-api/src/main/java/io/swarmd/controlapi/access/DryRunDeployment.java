@@ -1,0 +1,161 @@
+package io.swarmd.controlapi.access;
+
+import com.google.protobuf.Message;
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.ConfigReference;
+import io.swarmd.api.ConfigSpec;
+import io.swarmd.api.ContainerSpec;
+import io.swarmd.api.CreateConfigRequest;
+import io.swarmd.api.CreateNetworkRequest;
+import io.swarmd.api.CreateSecretRequest;
+import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.CreateVolumeRequest;
+import io.swarmd.api.NetworkAttachmentConfig;
+import io.swarmd.api.SecretReference;
+import io.swarmd.api.SecretSpec;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.UpdateConfigRequest;
+import io.swarmd.api.UpdateSecretRequest;
+import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.v1.TestDeploymentRequest;
+import io.swarmd.api.v1.TestDeploymentResponse;
+import io.swarmd.api.v1.TestedObject;
+import io.swarmd.api.v1.TestedObject.Action;
+import io.swarmd.api.v1.User;
+import io.swarmd.controlapi.call.DryRun;
+import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.controlapi.dependency.Configs;
+import io.swarmd.controlapi.dependency.Secrets;
+import io.swarmd.controlapi.network.Networks;
+import io.swarmd.controlapi.service.ServiceCreation;
+import io.swarmd.controlapi.service.ServiceUpdate;
+import io.swarmd.controlapi.volume.ClusterVolumes;
+import io.swarmd.loop.Environment;
+import io.swarmd.model.access.Rights;
+import io.swarmd.model.service.Stack;
+import io.swarmd.store.StoreException;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Makes the calls of a deploy in a {@link DryRun}, and notes how each ends (teams sheet, 1.7). For one request. */
+final class DryRunDeployment {
+
+  private final Environment environment;
+  private final DryRun run;
+  private final TestDeploymentResponse.Builder answer = TestDeploymentResponse.newBuilder();
+
+  private DryRunDeployment(Environment environment, DryRun run) {
+    this.environment = environment;
+    this.run = run;
+  }
+
+  static TestDeploymentResponse of(Environment environment, StoreView snapshot, User user, Rights rights,
+      TestDeploymentRequest request) {
+    if (!RequiredRole.MEMBER.isHeldBy(rights)) {
+      return TestDeploymentResponse.newBuilder().setRefusal(
+          Refusal.denied(user, "deploy: that is for " + RequiredRole.MEMBER.people()).getStatus().getDescription()).build();
+    }
+    return new DryRunDeployment(environment, new DryRun(environment, snapshot, user, rights)).deploy(request);
+  }
+
+  private TestDeploymentResponse deploy(TestDeploymentRequest request) {
+    request.getNetworksList().forEach(spec -> createOnce(Table.NETWORK, spec.getAnnotations().getName(),
+        () -> run.write(new Networks(environment).create(CreateNetworkRequest.newBuilder().setSpec(spec).build()))));
+    request.getSecretsList().forEach(this::put);
+    request.getConfigsList().forEach(this::put);
+    request.getVolumesList().forEach(spec -> createOnce(Table.VOLUME, spec.getAnnotations().getName(),
+        () -> run.write(new ClusterVolumes(environment).create(CreateVolumeRequest.newBuilder().setSpec(spec).build()))));
+    request.getServicesList().forEach(this::put);
+    return answer.build();
+  }
+
+  /** A deploy never changes networks and volumes that are there. */
+  private void createOnce(Table<?> table, String name, Runnable create) {
+    boolean present = named(table, name).isPresent();
+    attempt(table, name, present ? Action.KEEP : Action.CREATE, present ? () -> {} : create);
+  }
+
+  private void put(SecretSpec spec) {
+    Secrets secrets = new Secrets(environment);
+    String name = spec.getAnnotations().getName();
+    named(Table.SECRET, name).ifPresentOrElse(
+        stored -> attempt(Table.SECRET, name, Action.UPDATE, () -> run.write(secrets.update(UpdateSecretRequest.newBuilder()
+            .setSecretId(stored.getId()).setSecretVersion(stored.getMeta().getVersion()).setSpec(spec).build()))),
+        () -> attempt(Table.SECRET, name, Action.CREATE,
+            () -> run.write(secrets.create(CreateSecretRequest.newBuilder().setSpec(spec).build()))));
+  }
+
+  private void put(ConfigSpec spec) {
+    Configs configs = new Configs(environment);
+    String name = spec.getAnnotations().getName();
+    named(Table.CONFIG, name).ifPresentOrElse(
+        stored -> attempt(Table.CONFIG, name, Action.UPDATE, () -> run.write(configs.update(UpdateConfigRequest.newBuilder()
+            .setConfigId(stored.getId()).setConfigVersion(stored.getMeta().getVersion()).setSpec(spec).build()))),
+        () -> attempt(Table.CONFIG, name, Action.CREATE,
+            () -> run.write(configs.create(CreateConfigRequest.newBuilder().setSpec(spec).build()))));
+  }
+
+  /** A service is tried without the objects that it misses, so that its own refusal shows at once too. */
+  private void put(ServiceSpec wanted) {
+    String name = wanted.getAnnotations().getName();
+    Optional<Service> stored = named(Table.SERVICE, name)
+        .filter(service -> Stack.of(service.getSpec().getAnnotations()).equals(Stack.of(wanted.getAnnotations())));
+    List<String> missing = new ArrayList<>();
+    ServiceSpec spec = withIds(wanted, missing);
+    attempt(Table.SERVICE, name, stored.isPresent() ? Action.UPDATE : Action.CREATE, () -> {
+      if (stored.isPresent()) {
+        run.write(new ServiceUpdate(environment).update(UpdateServiceRequest.newBuilder().setServiceId(stored.get().getId())
+            .setServiceVersion(stored.get().getMeta().getVersion()).setSpec(spec).build()).apply(run.view()));
+      } else {
+        run.write(new ServiceCreation(environment).create(CreateServiceRequest.newBuilder().setSpec(spec).build())
+            .apply(run.view()));
+      }
+      if (!missing.isEmpty()) {
+        throw Refusal.failedPrecondition("not found, or not for this user: " + String.join(", ", missing));
+      }
+    });
+  }
+
+  private ServiceSpec withIds(ServiceSpec named, List<String> missing) {
+    ServiceSpec.Builder spec = named.toBuilder();
+    spec.getTaskBuilder().clearNetworks();
+    for (NetworkAttachmentConfig network : named.getTask().getNetworksList()) {
+      withId(Table.NETWORK, network.getTarget(), missing,
+          id -> spec.getTaskBuilder().addNetworks(network.toBuilder().setTarget(id)));
+    }
+    if (named.getTask().hasContainer()) {
+      ContainerSpec.Builder container = spec.getTaskBuilder().getContainerBuilder().clearSecrets().clearConfigs();
+      for (SecretReference secret : named.getTask().getContainer().getSecretsList()) {
+        withId(Table.SECRET, secret.getSecretName(), missing, id -> container.addSecrets(secret.toBuilder().setSecretId(id)));
+      }
+      for (ConfigReference config : named.getTask().getContainer().getConfigsList()) {
+        withId(Table.CONFIG, config.getConfigName(), missing, id -> container.addConfigs(config.toBuilder().setConfigId(id)));
+      }
+    }
+    return spec.build();
+  }
+
+  private <T extends Message> void withId(Table<T> table, String name, List<String> missing, Consumer<String> use) {
+    named(table, name).map(table::id).ifPresentOrElse(use, () -> missing.add(table + " " + name));
+  }
+
+  private <T extends Message> Optional<T> named(Table<T> table, String name) {
+    return run.view().byName(table, name).stream().filter(object -> !table.isFormer(object)).findFirst();
+  }
+
+  private void attempt(Table<?> table, String name, Action action, Runnable call) {
+    TestedObject.Builder tested = answer.addObjectsBuilder().setKind(table.name()).setName(name).setAction(action);
+    try {
+      call.run();
+    } catch (StatusRuntimeException refused) {
+      tested.setRefusal(refused.getStatus().getDescription());
+    } catch (StoreException refused) {
+      tested.setRefusal(refused.getMessage());
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package io.swarmd.dockerapi.local;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarmd.dockerapi.http.Failure;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Brings containers that users start into networks of the cluster beside Podman. It cannot have a copy of such a network, but
+ * starts a container in a network namespace that this node has prepared.
+ */
+final class PodmanNetworks {
+
+  private static final int NOT_POSSIBLE = 501;
+  private static final Pattern NAME = Pattern.compile("[?&]name=([^&]+)");
+  private static final JsonMapper JSON = new JsonMapper();
+
+  private final LocalEngine engine;
+  private final Entry entry;
+
+  /** Prepares a namespace; see {@link io.swarmd.dockerapi.swarm.NodeLife#enter}. */
+  interface Entry {
+    boolean enter(String network, List<String> names, List<String> addresses, ObjectNode request);
+  }
+
+  PodmanNetworks(LocalEngine engine, Entry entry) {
+    this.engine = engine;
+    this.entry = entry;
+  }
+
+  boolean isPodman() {
+    return engine.isPodman();
+  }
+
+  private boolean isPodmans(String network) {
+    return engine.show("/networks/" + URLEncoder.encode(network, StandardCharsets.UTF_8)).isPresent();
+  }
+
+  /**
+   * @param references the networks that the request names
+   * @throws Failure when it asks for what such a namespace cannot have
+   */
+  NetworkedContainers.Prepared create(String target, byte[] body, ObjectNode request, List<String> references)
+      throws JsonProcessingException {
+    List<String> others = references.stream().filter(reference -> !isPodmans(reference)).toList();
+    if (others.isEmpty()) {
+      return new NetworkedContainers.Prepared(target, body);
+    }
+    String network = others.getFirst();
+    boolean hasPorts = !request.path("HostConfig").path("PortBindings").isEmpty();
+    if (references.size() > 1 || hasPorts) {
+      throw new Failure(NOT_POSSIBLE, "Podman cannot have a container in network " + network + " of the swarm and "
+          + (hasPorts ? "publish its ports: leave out --publish" : "in another one: name one network") + ", or create a service");
+    }
+    Matcher named = NAME.matcher(target);
+    List<String> names = new ArrayList<>();
+    if (named.find()) {
+      names.add(URLDecoder.decode(named.group(1), StandardCharsets.UTF_8));
+    }
+    JsonNode place = request.path("NetworkingConfig").path("EndpointsConfig").path(network);
+    place.path("Aliases").forEach(alias -> names.add(alias.asText()));
+    String address = place.path("IPAMConfig").path("IPv4Address").asText();
+    return entry.enter(network, names, address.isEmpty() ? List.of() : List.of(address), request)
+        ? new NetworkedContainers.Prepared(target, JSON.writeValueAsBytes(request))
+        : new NetworkedContainers.Prepared(target, body); // Podman says that there is no such network
+  }
+
+  /** @throws Failure for a network that is not Podman's own */
+  NetworkedContainers.Prepared connect(String target, byte[] body, String network) {
+    if (isPodmans(network)) {
+      return new NetworkedContainers.Prepared(target, body);
+    }
+    throw new Failure(NOT_POSSIBLE, "Podman cannot connect a container to network " + network + ", or disconnect it, once it is "
+        + "created: give --network to docker run");
+  }
+}

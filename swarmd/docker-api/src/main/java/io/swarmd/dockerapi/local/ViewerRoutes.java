@@ -1,0 +1,79 @@
+package io.swarmd.dockerapi.local;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.swarmd.dockerapi.compat.EngineCall;
+import io.swarmd.dockerapi.http.Call;
+import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.dockerapi.http.Reply;
+import io.swarmd.dockerapi.http.Routes;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+
+/** Routes for this node's containers and images at the socket for viewers (teams sheet, 4.5). Nothing is relayed unread. */
+public final class ViewerRoutes {
+
+  private final LocalEngine engine;
+  private final CopiedNetworks copies;
+  private final EngineRequests.NetworkIds networks;
+
+  /** @param engine of {@link LocalEngine#viewed} */
+  public ViewerRoutes(LocalEngine engine) {
+    this.engine = engine;
+    this.copies = new CopiedNetworks(engine);
+    this.networks = new EngineRequests.NetworkIds(copies);
+  }
+
+  public void routes(Routes routes) {
+    routes.get("/containers/json", this::list)
+        .get("/containers/{name}/json", call -> withNetworks(ask(call.target(), "No such container: " + call.variable("name"))))
+        .get("/containers/{name}/stats", this::stats)
+        .get("/images/json", call -> askForList(call.target()))
+        .get("/images/{name*}/json", call -> ask(call.target(), "No such image: " + call.variable("name")));
+  }
+
+  private Reply list(Call call) {
+    return withNetworks(askForList(EngineCall.of("GET", call.target())
+        .renamed("filters", "filters", filters -> ShownContainers.filters(filters, () -> copies.clusterIds().orElse(Map.of())))
+        .address()));
+  }
+
+  private Reply askForList(String target) {
+    return engine.ask("GET", target, Optional.empty()).orElseGet(() -> Reply.ok(JsonNodeFactory.instance.arrayNode()));
+  }
+
+  /** @param missing the error of a node without an Engine */
+  private Reply ask(String target, String missing) {
+    return engine.ask("GET", target, Optional.empty()).orElseThrow(() -> Failure.notFound(missing));
+  }
+
+  private Reply withNetworks(Reply reply) {
+    return reply instanceof Reply.Json(int status, JsonNode found) && status == 200
+        ? Reply.ok(ShownContainers.shown(found, networks::of)) : reply;
+  }
+
+  /** The Engine is asked by the container's id, so that no text of the client is in the path of a stream. */
+  private Reply stats(Call call) {
+    EngineCall asked = EngineCall.of("GET", call.target());
+    Reply found = ask(asked.path().replaceFirst("stats$", "json"), "No such container: " + call.variable("name"));
+    if (!(found instanceof Reply.Json(int status, JsonNode container) && status == 200)) {
+      return found;
+    }
+    String target = new EngineCall("GET", asked.version(), "/containers/" + container.path("Id").asText() + "/stats",
+        asked.query(), asked.body()).address();
+    // docker waits only 2 s for stats once it has the headers, and an Engine needs as long for a single answer.
+    if (call.query().containsKey("stream") && !call.on("stream")) {
+      return ask(target, "No such container: " + call.variable("name"));
+    }
+    return new Reply.Stream("application/json", (out, client) -> {
+      try (Following stats = engine.follow(target, line -> {
+        out.write((line + "\n").getBytes(StandardCharsets.UTF_8));
+        out.flush();
+      })) {
+        client.onGone(stats::close);
+        stats.await();
+      }
+    });
+  }
+}

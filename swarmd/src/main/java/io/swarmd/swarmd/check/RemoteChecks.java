@@ -1,0 +1,162 @@
+package io.swarmd.swarmd.check;
+
+import io.swarmd.identity.transport.HostAndPort;
+import io.swarmd.network.KnownPeer;
+import io.swarmd.network.probe.Ping;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.PortUnreachableException;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
+
+/** The checks that send packets to other nodes: to those that the user names, and to those that this node knows. */
+final class RemoteChecks {
+
+  private static final int CONNECT_MILLIS = 5000;
+  private static final int REFUSAL_MILLIS = 700;
+  private static final int SMALL = 84;
+  /** VXLAN takes up to 70 bytes, and IPv6 inside needs 1,280. */
+  private static final int LEAST_MTU = 1350;
+
+  private RemoteChecks() {}
+
+  /** @param datagramPorts those that every node has */
+  static List<Finding> manager(HostAndPort manager, List<Port> datagramPorts) {
+    InetAddress host;
+    try {
+      host = InetAddress.getByName(manager.host());
+    } catch (UnknownHostException unknown) {
+      return List.of(Finding.fail("manager", manager.host() + " does not resolve", "correct the name, or give the address"));
+    }
+    List<Finding> found = new ArrayList<>();
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(host, manager.port()), CONNECT_MILLIS);
+      found.add(certificate(socket).map(shown -> validity(manager, shown.getNotBefore().toInstant(),
+          shown.getNotAfter().toInstant(), Instant.now())).orElseGet(() -> Finding.fail("manager",
+              manager + " answers, but not with TLS", "name the port that 'swarmctl cluster join-token worker' prints")));
+      path(host, socket.getLocalAddress()).ifPresent(found::add);
+    } catch (IOException unreached) {
+      found.add(Finding.fail("manager", manager + " cannot be reached: " + unreached.getMessage(),
+          (unreached instanceof ConnectException ? "start swarmd there, or open " : "open ") + manager.port()
+              + "/tcp in the firewalls on the way; run 'swarmd check' there"));
+    }
+    datagramPorts.stream().filter(port -> isRejected(host, port)).forEach(port -> found.add(Finding.fail("ports",
+        "a firewall rejects port " + port + " of " + manager.host() + ", needed for " + port.purpose(),
+        "open it between all nodes; run 'swarmd check' there")));
+    return found;
+  }
+
+  static Finding validity(HostAndPort manager, Instant from, Instant until, Instant now) {
+    return !now.isBefore(from) && !now.isAfter(until) ? Finding.ok("manager", manager + " answers")
+        : Finding.fail("clock", "it is " + now.toString().replaceAll("\\.\\d+", "") + " here, but the certificate of " + manager
+            + " is valid from " + from + " to " + until, "set the clocks of both machines");
+  }
+
+  /** Reads the server's certificate and then refuses it, so nothing is sent to a server that nobody has verified. */
+  private static Optional<X509Certificate> certificate(Socket socket) {
+    List<X509Certificate> shown = new ArrayList<>();
+    X509TrustManager reader = new X509TrustManager() {
+      @Override
+      public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        shown.add(chain[0]);
+        throw new CertificateException("only read");
+      }
+
+      @Override
+      public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        throw new CertificateException("no server");
+      }
+
+      @Override
+      public X509Certificate[] getAcceptedIssuers() {
+        return new X509Certificate[0];
+      }
+    };
+    InetAddress host = socket.getInetAddress();
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, new TrustManager[] {reader}, null);
+      socket.setSoTimeout(4 * CONNECT_MILLIS);
+      ((SSLSocket) context.getSocketFactory().createSocket(socket, host.getHostAddress(), socket.getPort(), false))
+          .startHandshake();
+    } catch (IOException | GeneralSecurityException refused) {
+      // Expected, once the certificate is read.
+    }
+    return shown.stream().findFirst();
+  }
+
+  /** Empty for this machine itself, and for one that answers no pings. */
+  private static Optional<Finding> path(InetAddress host, InetAddress own) throws IOException {
+    NetworkInterface link = NetworkInterface.getByInetAddress(own);
+    if (link == null || NetworkInterface.getByInetAddress(host) != null || host.isLoopbackAddress()
+        || !Ping.isAnswered(host, SMALL)) {
+      return Optional.empty();
+    }
+    return Optional.of(mtu(host.getHostAddress(), link.getName(), link.getMTU(), size -> Ping.isAnswered(host, size)));
+  }
+
+  static Finding mtu(String host, String link, int mtu, IntPredicate passes) {
+    if (passes.test(mtu)) {
+      return mtu >= LEAST_MTU ? Finding.ok("MTU", "packets of " + mtu + " bytes reach " + host)
+          : Finding.warn("MTU", link + " has an MTU of " + mtu + ", too little for IPv6 in overlay networks",
+              "raise it to " + LEAST_MTU + " or more");
+    }
+    int good = SMALL;
+    int bad = mtu;
+    while (bad - good > 1) {
+      int middle = (good + bad) / 2;
+      if (passes.test(middle)) {
+        good = middle;
+      } else {
+        bad = middle;
+      }
+    }
+    return Finding.fail("MTU", link + " has an MTU of " + mtu + ", but only packets of " + good + " bytes reach " + host
+        + ": large answers of tasks may get lost", "ip link set " + link + " mtu " + good + ", and keep that in its settings");
+  }
+
+  /** A port that nobody listens on yet is no fault, and a firewall that drops packets is silent. */
+  private static boolean isRejected(InetAddress host, Port port) {
+    try (DatagramSocket socket = new DatagramSocket()) {
+      socket.connect(host, port.number());
+      socket.setSoTimeout(REFUSAL_MILLIS);
+      socket.send(new DatagramPacket(new byte[1], 1));
+      socket.receive(new DatagramPacket(new byte[1], 1));
+      return false;
+    } catch (PortUnreachableException | SocketTimeoutException noSign) {
+      return false;
+    } catch (IOException rejected) {
+      return Ping.isAnswered(host, SMALL);
+    }
+  }
+
+  /** Sends pings through the ingress network, which proves the way there and back. */
+  static Finding peer(KnownPeer peer, Port dataPath) {
+    InetAddress inner = InetAddress.ofLiteral(peer.inner().toString());
+    if (!Ping.isAnswered(inner, SMALL)) {
+      return Finding.warn("nodes", "overlay traffic does not get to " + peer.machine() + " and back",
+          "unless that node is down or a stock Docker Engine, open " + dataPath + " on both nodes and between them");
+    }
+    return Ping.isAnswered(inner, peer.mtu()) ? Finding.ok("nodes", "overlay traffic gets to " + peer.machine() + " and back")
+        : Finding.fail("MTU", "only small packets of tasks get to " + peer.machine() + " and back",
+            "give both nodes an MTU that the network between them carries");
+  }
+}
