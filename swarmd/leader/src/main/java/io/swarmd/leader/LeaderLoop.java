@@ -54,6 +54,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A control loop that runs on the leader.
  *
+ * @param name the same as that of the control loop, which metrics show
  * @param environment where it gets its thread
  * @param control makes it anew for each term
  * @param since the release that all managers need before it runs; for loops that write new fields, or act on labels, unasked
@@ -89,29 +90,29 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
    */
   public static List<LeaderLoop> all(Environment own, Environment shared, ManagerGroup managers, Settings settings) {
     return List.of(
-        new LeaderLoop("network-keys", shared,
+        new LeaderLoop("network key rotation", shared,
             () -> new NetworkKeyRotation(settings.secrets(), settings.networkKeyPeriod())),
         // Signing takes a while, and many nodes may join at once.
-        new LeaderLoop("certificates", own, () -> new SigningLoop(settings.authorities(), settings.issuers())),
+        new LeaderLoop("certificate-signing", own, () -> new SigningLoop(settings.authorities(), settings.issuers())),
         new LeaderLoop("unregistered-nodes", shared, () -> new UnregisteredNodes(
             nodeId -> managers.members().stream().anyMatch(member -> member.nodeId().equals(nodeId)))),
         new LeaderLoop("root-rotation", shared, () -> new RotationLoop(settings.secrets())),
         new LeaderLoop("allocator", shared, () -> new Allocator(settings.allocation())),
         new LeaderLoop("tunnels", shared, TunnelAdmissions::new, Release.THIRD),
         new LeaderLoop("scheduler", shared, Scheduler::new),
-        new LeaderLoop("orchestrator", shared, () -> new TaskOrchestrator(own)),
+        new LeaderLoop("task-orchestrator", shared, () -> new TaskOrchestrator(own)),
         new LeaderLoop("rollouts", shared, () -> new Rollouts(settings.requests())),
-        new LeaderLoop("reaper", shared, TaskReaper::new),
+        new LeaderLoop("task-reaper", shared, TaskReaper::new),
         new LeaderLoop("schedules", shared, Schedules::new, Release.THIRD),
         new LeaderLoop("exec-jobs", shared, () -> new ExecJobs(settings.commands()), Release.THIRD),
         new LeaderLoop("scaling", shared, () -> new Scaler(settings.use()), Release.THIRD),
         new LeaderLoop("start-gate", shared, StartGate::new),
         new LeaderLoop("changed-data", shared, SecretAndConfigRotation::new),
         new LeaderLoop("slot-homes", shared, SlotHomes::new),
-        new LeaderLoop("enforcer", shared, ConstraintEnforcer::new),
+        new LeaderLoop("constraint-enforcer", shared, ConstraintEnforcer::new),
         new LeaderLoop("volumes", shared, () -> new VolumeLoop(settings.drivers())),
         new LeaderLoop("volume-enforcer", shared, VolumeEnforcer::new),
-        new LeaderLoop("machines", shared, CoLocatedEngines::new, Release.SECOND));
+        new LeaderLoop("engines-beside", shared, CoLocatedEngines::new, Release.SECOND));
   }
 
   /**

@@ -3,6 +3,7 @@ package io.swarmd.swarmd.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.swarmd.allocator.AllocatorSettings;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.Service;
@@ -12,6 +13,7 @@ import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.StoreFixture;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -38,7 +40,7 @@ class LoopsDuringUpgradeTest {
   /** These loops need no settings. */
   private List<Runnable> lead() {
     List<Runnable> stops = LeaderLoop.all(environment, environment, null, null).stream()
-        .filter(loop -> Set.of("tunnels", "schedules", "orchestrator").contains(loop.name()))
+        .filter(loop -> Set.of("tunnels", "schedules", "task-orchestrator").contains(loop.name()))
         .map(loop -> loop.start(store.store(), store.term(), Metrics.NONE)).toList();
     environment.runDue();
     return stops;
@@ -79,5 +81,13 @@ class LoopsDuringUpgradeTest {
     lead().forEach(Runnable::run);
     store.commit(manager(true));
     assertThat(store.get(Table.NODE, "w1").hasTunnel()).isFalse();
+  }
+
+  @Test
+  void eachLoopHasOneName() {
+    LeaderLoop.Settings settings = new LeaderLoop.Settings(new SecureRandom(), Duration.ofHours(1), null, null,
+        AllocatorSettings.DEFAULTS, null, null, null, null);
+    assertThat(LeaderLoop.all(environment, environment, null, settings))
+        .allSatisfy(loop -> assertThat(loop.control().get().name()).isEqualTo(loop.name()));
   }
 }

@@ -102,7 +102,7 @@ public final class StickyRules {
   static boolean mayBeStopped(Task old, Task task, Set<String> by) {
     return TaskStates.onAgent(old) && (task.getDesiredState() == TaskState.REMOVE ? by.contains("control-api")
         : task.getDesiredState() == TaskState.SHUTDOWN
-            && (by.contains("enforcer") || by.contains("volume-enforcer") || by.contains("slot-homes")));
+            && (by.contains("constraint-enforcer") || by.contains("volume-enforcer") || by.contains("slot-homes")));
   }
 
   /** The nodes that a task without one may go to. */

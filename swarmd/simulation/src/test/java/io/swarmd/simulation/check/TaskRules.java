@@ -88,7 +88,7 @@ final class TaskRules {
     if (from != to && movers.stream().noneMatch(mover -> TaskTransitions.allowed(mover, from, to))) {
       violations.add("from " + from + " to " + to + " by " + by + ": " + describe(task));
     }
-    if (old.getDesiredState() != task.getDesiredState() && !by.contains("orchestrator")
+    if (old.getDesiredState() != task.getDesiredState() && !by.contains("task-orchestrator")
         && !StickyRules.mayBeStopped(old, task, by)) {
       violations.add("the desired state was changed by " + by + ": " + describe(task));
     }

@@ -10,11 +10,11 @@ final class TransitionOwners {
 
   static Set<TaskMover> of(String part) {
     return switch (part) {
-      case "orchestrator" -> Set.of(TaskMover.MAKER);
+      case "task-orchestrator" -> Set.of(TaskMover.MAKER);
       case "allocator" -> Set.of(TaskMover.ALLOCATOR);
       case "scheduler" -> Set.of(TaskMover.SCHEDULER);
       case "dispatcher" -> Set.of(TaskMover.AGENT, TaskMover.DISPATCHER);
-      case "enforcer", "volume-enforcer" -> Set.of(TaskMover.ENFORCER);
+      case "constraint-enforcer", "volume-enforcer" -> Set.of(TaskMover.ENFORCER);
       case "control-api" -> Set.of(TaskMover.NODE_REMOVAL);
       default -> Set.of(); // no other component moves tasks
     };

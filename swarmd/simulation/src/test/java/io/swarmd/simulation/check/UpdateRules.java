@@ -185,8 +185,14 @@ final class UpdateRules {
         .ifPresent(task -> violations.add("an update is complete, but not " + TaskRules.describe(task)));
   }
 
-  /** An update may stop early only because of the new version, not because machines are lost or managers stop tasks. */
+  /**
+   * An update may stop early only because of the new version or a task that is blocked for long, not because machines are lost
+   * or managers stop tasks.
+   */
   private void failedByItself(Service service, StoreView after) {
+    if (service.getUpdateStatus().getMessage().contains("not started for 10 minutes: ")) {
+      return;
+    }
     after.find(Index.TASK_BY_SERVICE, service.getId()).stream()
         .filter(task -> service.getUpdateStatus().getMessage().contains(task.getId()))
         .filter(task -> !BY_ITSELF.contains(task.getStatus().getState())
