@@ -1,9 +1,17 @@
 package io.swarmd.scheduler;
 
+import io.swarmd.api.Node;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.Team;
+import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.QuotaUse;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.task.Slot;
+import io.swarmd.store.Change;
+import io.swarmd.store.Index;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.access.Teams;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -46,15 +54,57 @@ final class Quotas {
   /** Held tasks whose slot has changed, so that they need more or less than they did. */
   private final Set<String> outdated = new LinkedHashSet<>();
 
+  private final boolean hasPolicy;
+  private StoreView view;
+
+  /** Counts nothing yet. */
+  Quotas(StoreView view) {
+    this.view = view;
+    this.hasPolicy = view.get(Table.RESOURCE, Policy.ID).isPresent();
+  }
+
+  /** Call this first with each new state. */
+  void moveTo(StoreView newer) {
+    view = newer;
+  }
+
+  /** Whether the policy or the owner of a service has changed, so that everything must be counted anew. */
+  boolean isOutdatedBy(Change<?> change) {
+    return Teams.changesPolicy(change) || hasPolicy && Teams.changesOwner(change, view);
+  }
+
+  /** Tasks that are to stop count only while their node is up. */
+  void take(Change<?> change) {
+    if (hasPolicy && change.object() instanceof Node node && !(change instanceof Change.Updated<?> updated
+        && NodeFitness.down((Node) updated.old()) == NodeFitness.down(node))) {
+      view.find(Index.TASK_BY_NODE, node.getId()).stream().filter(task -> Standing.of(task) == Standing.PLACED)
+          .forEach(this::countPlaced);
+    }
+  }
+
+  Optional<Team> teamOf(Task task) {
+    return hasPolicy ? Teams.of(task, view) : Optional.empty();
+  }
+
+  /** Counts a stored task that has a node, as long as it uses resources. */
+  void countPlaced(Task task) {
+    if (hasPolicy && Teams.counts(task, view)) {
+      count(task);
+    } else {
+      remove(task.getId());
+    }
+  }
+
   private Account account(Team team) {
     return accounts.computeIfAbsent(team.getName(), name -> new Account(team));
   }
 
   /** Counts a task that has a node or is being given one. */
-  void count(Team team, Task task) {
-    if (!counted.containsKey(task.getId())) {
+  void count(Task task) {
+    Optional<Team> team = teamOf(task).filter(QuotaUse::isLimited);
+    if (team.isPresent() && !counted.containsKey(task.getId())) {
       remove(task.getId());
-      Counted entry = new Counted(account(team), Slot.of(task), QuotaUse.of(task.getSpec()));
+      Counted entry = new Counted(account(team.get()), Slot.of(task), QuotaUse.of(task.getSpec()));
       counted.put(task.getId(), entry);
       change(entry, true);
     }
@@ -62,6 +112,9 @@ final class Quotas {
 
   /** The task neither counts nor is held any more. */
   void remove(String taskId) {
+    if (!hasPolicy) {
+      return;
+    }
     Counted entry = counted.remove(taskId);
     if (entry != null) {
       change(entry, false);
@@ -102,13 +155,13 @@ final class Quotas {
   }
 
   /** Why the team has no room for the task; empty if it has. */
-  Optional<String> refusal(Team team, Task task) {
-    return account(team).used.refusal(team, need(task));
+  Optional<String> refusal(Task task) {
+    return teamOf(task).filter(QuotaUse::isLimited).flatMap(team -> account(team).used.refusal(team, need(task)));
   }
 
   /** Keeps a task that has this error until {@link #release} returns it. */
-  void hold(Team team, Task task, String error) {
-    Held entry = new Held(account(team), Slot.of(task), new Kind(need(task), error));
+  void hold(Task task, String error) {
+    Held entry = new Held(account(teamOf(task).orElseThrow()), Slot.of(task), new Kind(need(task), error));
     held.put(task.getId(), entry);
     entry.account.held.computeIfAbsent(entry.kind, kind -> new LinkedHashSet<>()).add(task.getId());
     heldBySlot.computeIfAbsent(entry.slot, slot -> new LinkedHashSet<>()).add(task.getId());

@@ -2,7 +2,6 @@ package io.swarmd.scheduler;
 
 import io.swarmd.api.GenericResource;
 import io.swarmd.api.Node;
-import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
@@ -10,9 +9,6 @@ import io.swarmd.api.TaskStatus;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeAttachment;
 import io.swarmd.api.v1.Team;
-import io.swarmd.model.access.Policy;
-import io.swarmd.model.access.QuotaUse;
-import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.resource.GenericResources;
@@ -26,7 +22,6 @@ import io.swarmd.scheduler.host.Hosts;
 import io.swarmd.scheduler.host.RecentFailures;
 import io.swarmd.scheduler.placement.Group;
 import io.swarmd.scheduler.placement.WaitingTasks;
-import io.swarmd.scheduler.sticky.Destination;
 import io.swarmd.scheduler.sticky.StickyTasks;
 import io.swarmd.scheduler.volume.VolumeChoice;
 import io.swarmd.scheduler.volume.VolumePlacement;
@@ -76,9 +71,7 @@ public final class Scheduler implements ControlLoop {
   private PreassignedTasks preassigned;
   private StickyTasks sticky;
   private Quotas quotas;
-  /** The stored access policy that all decisions go by. */
-  private Optional<Resource> policy = Optional.empty();
-  /** The state of the present call, which says whose a task is. */
+  /** The state of the present call. */
   private StoreView current;
   /** The tasks that are being written, with the version that was decided on. */
   private final Map<String, Long> inFlight = new HashMap<>();
@@ -86,10 +79,6 @@ public final class Scheduler implements ControlLoop {
   private final Set<String> toRetry = new LinkedHashSet<>();
   private Optional<Instant> retryAt = Optional.empty();
   private List<Unit> units = new ArrayList<>();
-
-  public Scheduler() {
-    reset();
-  }
 
   @Override
   public String name() {
@@ -104,9 +93,8 @@ public final class Scheduler implements ControlLoop {
 
   @Override
   public List<Unit> start(StoreView snapshot, Instant now) {
-    reset();
     current = snapshot;
-    policy = snapshot.get(Table.RESOURCE, Policy.ID);
+    reset();
     snapshot.all(Table.NODE).forEach(hosts::describe);
     snapshot.all(Table.VOLUME).forEach(volumes::describe);
     sticky.start(snapshot);
@@ -116,11 +104,11 @@ public final class Scheduler implements ControlLoop {
 
   @Override
   public List<Unit> onCommit(ChangeSet committed, Instant now) {
-    current = committed.after();
+    moveTo(committed.after());
     boolean teamsChanged = false;
     for (Change<?> change : committed.changes()) {
       take(change, now);
-      teamsChanged |= Teams.changesPolicy(change) || policy.isPresent() && Teams.changesOwner(change, current);
+      teamsChanged |= quotas.isOutdatedBy(change);
     }
     if (teamsChanged) {
       countAnew(now);
@@ -131,14 +119,14 @@ public final class Scheduler implements ControlLoop {
 
   @Override
   public List<Unit> onTimer(StoreView snapshot, Instant now) {
-    current = snapshot;
+    moveTo(snapshot);
     retryFailed(snapshot, now);
     return decide(snapshot, now);
   }
 
   @Override
   public List<Unit> onOutcome(Unit unit, Outcome outcome, StoreView snapshot, Instant now) {
-    current = snapshot;
+    moveTo(snapshot);
     Long decidedOn = inFlight.remove(unit.key());
     if (decidedOn != null) {
       settle(unit.key(), decidedOn, outcome, snapshot, now);
@@ -149,6 +137,11 @@ public final class Scheduler implements ControlLoop {
   @Override
   public Optional<Instant> nextWake() {
     return retryAt;
+  }
+
+  private void moveTo(StoreView view) {
+    current = view;
+    quotas.moveTo(view);
   }
 
   private void reset() {
@@ -163,76 +156,44 @@ public final class Scheduler implements ControlLoop {
   }
 
   private void forgetTeams() {
-    waiting = new WaitingTasks(hosts, volumes, this::teamOf);
-    preassigned = new PreassignedTasks(hosts, volumes, this::teamOf);
-    quotas = new Quotas();
+    quotas = new Quotas(current);
+    waiting = new WaitingTasks(hosts, volumes, quotas::teamOf);
+    preassigned = new PreassignedTasks(hosts, volumes, quotas::teamOf);
   }
 
   /** The policy or the owner of a service has changed. Tasks that are being placed keep counting. */
   private void countAnew(Instant now) {
-    policy = current.get(Table.RESOURCE, Policy.ID);
     forgetTeams();
     for (Task task : current.all(Table.TASK)) {
       Standing standing = Standing.of(task);
       if (standing == Standing.PLACED) {
-        count(task);
+        quotas.countPlaced(task);
       } else if (inFlight.containsKey(task.getId())) {
-        hosts.chargeOf(task.getId()).flatMap(charge -> limitedTeamOf(task)).ifPresent(team -> quotas.count(team, task));
+        hosts.chargeOf(task.getId()).ifPresent(charge -> quotas.count(task));
       } else if (standing == Standing.WAITING || standing == Standing.PRESET) {
         observe(task, now);
       }
     }
   }
 
-  private Optional<Team> teamOf(Task task) {
-    return policy.isEmpty() ? Optional.empty() : Teams.of(task, current);
-  }
-
-  private Optional<Team> limitedTeamOf(Task task) {
-    return teamOf(task).filter(QuotaUse::isLimited);
-  }
-
-  private void count(Task placed) {
-    limitedTeamOf(placed).ifPresent(team -> {
-      if (Teams.counts(placed, current)) {
-        quotas.count(team, placed);
-      } else {
-        quotas.remove(placed.getId());
-      }
-    });
-  }
-
   /** Whether the task's team has room for it. If not, the task is held back with the reason. */
   private boolean admit(Task task, Instant now) {
-    Optional<Team> team = limitedTeamOf(task);
-    Optional<String> refusal = team.flatMap(limited -> quotas.refusal(limited, task));
+    Optional<String> refusal = quotas.refusal(task);
     if (refusal.isEmpty()) {
       return true;
     }
     forget(task.getId());
     if (task.getStatus().getErr().equals(refusal.get())) {
-      quotas.hold(team.get(), task, refusal.get());
+      quotas.hold(task, refusal.get());
     } else {
       setError(task, refusal.get(), now);
     }
     return false;
   }
 
-  /** Tasks that are to stop count only while their node is up. */
-  private void countOn(Change<?> node) {
-    boolean same = node instanceof Change.Updated<?> updated
-        && NodeFitness.down((Node) updated.old()) == NodeFitness.down((Node) node.object());
-    if (!same) {
-      current.find(Index.TASK_BY_NODE, node.id()).stream().filter(task -> Standing.of(task) == Standing.PLACED)
-          .forEach(this::count);
-    }
-  }
-
   private void take(Change<?> change, Instant now) {
     sticky.take(change);
-    if (policy.isPresent() && change.object() instanceof Node) {
-      countOn(change);
-    }
+    quotas.take(change);
     switch (change.object()) {
       case Node node when change instanceof Change.Deleted<?> -> hosts.remove(node.getId());
       case Node node -> hosts.describe(node);
@@ -295,7 +256,7 @@ public final class Scheduler implements ControlLoop {
     boolean isPreassigned = hosts.chargeOf(placed.getId()).map(Charge::preset).orElse(false);
     hosts.charge(placed.getNodeId(), Charge.of(placed, isPreassigned));
     volumes.observe(placed);
-    count(placed);
+    quotas.countPlaced(placed);
   }
 
   private void forget(String taskId) {
@@ -305,9 +266,7 @@ public final class Scheduler implements ControlLoop {
     toRetry.remove(taskId);
     hosts.release(taskId);
     volumes.release(taskId);
-    if (policy.isPresent()) {
-      quotas.remove(taskId);
-    }
+    quotas.remove(taskId);
   }
 
   /** Failures of preassigned tasks do not count, as no other node would do. */
@@ -381,18 +340,14 @@ public final class Scheduler implements ControlLoop {
   private void decideSticky(StickyTasks.Decided decided, StoreView view, Instant now) {
     Task task = decided.task();
     waiting.remove(task.getId());
-    switch (decided.destination()) {
-      case Destination.Anywhere anywhere -> waiting.add(task);
-      case Destination.Away away -> waiting.add(task);
-      case Destination.Absent absent -> setError(task, absent.error(), now);
-      // Every update passes through this, and clients would show it as a failure.
-      case Destination.Occupied occupied -> setError(task, "", now);
-      case Destination.Home home -> hosts.find(home.nodeId()).filter(Host::present).ifPresent(host ->
-          home.refusal(task, host, volumes, teamOf(task)).ifPresentOrElse(error -> setError(task, error, now), () -> {
-            if (admit(task, now)) {
-              place(task, Decision.assign(task, host, volumes, now), true, view);
-            }
-          }));
+    switch (sticky.next(decided, quotas.teamOf(task))) {
+      case StickyTasks.Next.AnyNode any -> waiting.add(task);
+      case StickyTasks.Next.Wait(Optional<String> error) -> error.ifPresent(text -> setError(task, text, now));
+      case StickyTasks.Next.On(Host host) -> {
+        if (admit(task, now)) {
+          place(task, Decision.assign(task, host, volumes, now), true, view);
+        }
+      }
     }
   }
 
@@ -440,8 +395,8 @@ public final class Scheduler implements ControlLoop {
     Node seen = hosts.find(after.getNodeId()).orElseThrow().node();
     hosts.charge(after.getNodeId(), Charge.of(after, isPreassigned));
     volumes.observe(after);
-    Optional<Team> team = teamOf(before);
-    team.filter(QuotaUse::isLimited).ifPresent(limited -> quotas.count(limited, after));
+    Optional<Team> team = quotas.teamOf(before);
+    quotas.count(after);
     Predicate<StoreView> sameTeam = head -> Teams.of(before, head).equals(team);
     propose(sticky.decisionOf(before.getId())
         .map(slot -> slot.guard(Decision.placement(slot.placed(after), seen, sameTeam), seen, view))

@@ -1,23 +1,15 @@
 package io.swarmd.scheduler.filter;
 
-import io.swarmd.api.Node;
-import io.swarmd.api.Platform;
 import io.swarmd.api.Resources;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.Team;
-import io.swarmd.model.constraint.Constraint;
-import io.swarmd.model.engine.EngineApi;
-import io.swarmd.model.engine.EngineNeed;
-import io.swarmd.model.engine.NewerOption;
-import io.swarmd.model.node.DiskLabels;
-import io.swarmd.model.node.NetworkCarrier;
-import io.swarmd.model.platform.PlatformMatch;
-import io.swarmd.model.port.HostAddresses;
+import io.swarmd.model.placement.NodeRule;
+import io.swarmd.model.placement.NodeRules;
 import io.swarmd.model.port.PortNumber;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.resource.GenericResources;
-import io.swarmd.model.service.ServiceOption;
+import io.swarmd.scheduler.host.GpuChoice;
 import io.swarmd.scheduler.host.Host;
 import io.swarmd.scheduler.host.Hosts;
 import io.swarmd.scheduler.volume.VolumeChoice;
@@ -29,7 +21,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -77,26 +68,22 @@ public final class Filters {
 
   public static Filters of(Task task, Volumes volumes, Optional<Team> team) {
     Optional<ClusterVolumeFilter> ofVolumes = ClusterVolumeFilter.of(task, volumes);
-    return new Filters(Stream.<Optional<? extends Filter>>of(
-        Optional.of(new ReadyFilter()),
-        team.map(TeamFilter::of),
-        ResourceFilter.of(task),
-        PluginFilter.of(task),
-        ConstraintFilter.of(task),
-        PlatformFilter.of(task),
-        NetworkFilter.of(task),
-        HostPortFilter.of(task),
-        MaxReplicasFilter.of(task),
-        ContainerFilter.of(task),
-        EngineFilter.of(task),
-        DiskFilter.of(task),
-        HostAddressFilter.of(task),
-        BuiltImageFilter.of(task),
-        BlueGreenFilter.of(task),
-        CopyFilter.of(task),
-        ReleaseFilter.of(task),
-        ofVolumes,
-        SettingFilter.of(task)).<Filter>flatMap(Optional::stream).toList(), ofVolumes.isPresent() ? volumes::position : () -> 0);
+    List<Filter> filters = new ArrayList<>(List.of(new ReadyFilter()));
+    for (NodeRules kind : NodeRules.values()) {
+      Optional<NodeRule> rule = kind.of(task, team);
+      // The rules that depend on a host's tasks go between the others, in SwarmKit's order.
+      switch (kind) {
+        case PLUGINS -> ResourceFilter.of(task).ifPresent(filters::add);
+        case CONTAINER -> {
+          HostPortFilter.of(task).ifPresent(filters::add);
+          MaxReplicasFilter.of(task).ifPresent(filters::add);
+        }
+        case SETTINGS -> ofVolumes.ifPresent(filters::add);
+        default -> { }
+      }
+      rule.ifPresent(one -> filters.add(kind == NodeRules.SETTINGS ? new GpuFilter(one, GpuChoice.of(task)) : new OfNode(one)));
+    }
+    return new Filters(filters, ofVolumes.isPresent() ? volumes::position : () -> 0);
   }
 
   /** Changes when hosts that have not changed may fit, or fit no more. */
@@ -207,73 +194,57 @@ public final class Filters {
     }
   }
 
-  /** The node meets the placement constraints. A list that cannot be parsed has none. */
-  private record ConstraintFilter(List<String> written, List<Constraint> parsed, Predicate<Node> constraints) implements Filter {
-
-    /** Most nodes meet constraints with these keys, so the others explain more and come first. */
-    private static final List<String> USUAL = List.of("node.role", "node.platform.");
-
-    static Optional<ConstraintFilter> of(Task task) {
-      List<String> written = task.getSpec().getPlacement().getConstraintsList();
-      List<Constraint> parsed = Constraint.parseOrNone(written);
-      return parsed.stream().map(Constraint::asPredicate).reduce(Predicate::and)
-          .map(all -> new ConstraintFilter(written, parsed, all));
-    }
+  /** A rule that only needs the node. */
+  record OfNode(NodeRule rule) implements Filter {
 
     @Override
     public boolean passes(Host host) {
-      return constraints.test(host.node());
+      return rule.passes().test(host.node());
     }
 
     @Override
     public String asksFor() {
-      return written.stream().map(String::strip)
-          .sorted(Comparator.comparing(constraint -> USUAL.stream().anyMatch(constraint::startsWith)))
-          .collect(Collectors.joining(", "));
+      return rule.asksFor();
+    }
+
+    @Override
+    public String cause(Host host) {
+      return rule.cause().apply(host.node());
     }
 
     @Override
     public String detail(Host host) {
-      return parsed.stream().filter(constraint -> !constraint.matches(host.node())).map(Constraint::toString)
-          .collect(Collectors.joining(", "));
+      return rule.detail().apply(host.node());
     }
 
     @Override
     public String explain(int refusedNodes) {
-      return Filter.onNodes("scheduling constraints not satisfied", refusedNodes);
+      return Filter.onNodes(rule.failure(), refusedNodes);
     }
   }
 
-  /** The node has one of the platforms that the image is built for. */
-  private record PlatformFilter(List<Platform> platforms) implements Filter {
-
-    static Optional<PlatformFilter> of(Task task) {
-      List<Platform> platforms = task.getSpec().getPlacement().getPlatformsList();
-      return platforms.isEmpty() ? Optional.empty() : Optional.of(new PlatformFilter(platforms));
-    }
+  /** The node has what the service's labels ask for, and other tasks leave enough of its GPUs. */
+  record GpuFilter(NodeRule settings, GpuChoice gpus) implements Filter {
 
     @Override
     public boolean passes(Host host) {
-      return PlatformMatch.matchesAny(platforms, host.node());
+      return cause(host).isEmpty();
     }
 
     @Override
     public String asksFor() {
-      return platforms.stream().map(platform -> Stream.of(platform.getOs(), platform.getArchitecture())
-              .filter(name -> !name.isEmpty()).collect(Collectors.joining("/")))
-          .filter(name -> !name.isEmpty()).collect(Collectors.joining(" or "));
+      return settings.asksFor();
     }
 
     @Override
-    public String detail(Host host) {
-      Platform platform = host.node().getDescription().getPlatform();
-      return host.node().getDescription().hasPlatform()
-          ? "is " + platform.getOs() + "/" + platform.getArchitecture() : "does not report its platform";
+    public String cause(Host host) {
+      String missing = settings.cause().apply(host.node());
+      return missing.isEmpty() ? gpus.refusal(host).orElse("") : missing;
     }
 
     @Override
     public String explain(int refusedNodes) {
-      return Filter.onNodes("unsupported platform", refusedNodes);
+      return Filter.onNodes(settings.failure(), refusedNodes);
     }
   }
 
@@ -313,55 +284,6 @@ public final class Filters {
     }
   }
 
-  /** The node runs swarmd, for ports that are open on some of its addresses alone: stock Docker Engines open them on all. */
-  record HostAddressFilter() implements Filter {
-
-    static Optional<HostAddressFilter> of(Task task) {
-      return HostAddresses.areNamed(task.getServiceAnnotations(), task.getEndpoint().getSpec().getPortsList())
-          ? Optional.of(new HostAddressFilter()) : Optional.empty();
-    }
-
-    @Override
-    public boolean passes(Host host) {
-      return host.carrier() != NetworkCarrier.DOCKER_ENGINE;
-    }
-
-    @Override
-    public String asksFor() {
-      return "swarmd for label " + HostAddresses.LABEL;
-    }
-
-    @Override
-    public String explain(int refusedNodes) {
-      return Filter.onNodes("no swarmd", refusedNodes);
-    }
-  }
-
-  /** The node runs swarmd, for an image that only nodes have: stock Docker Engines ask a registry for it. */
-  record BuiltImageFilter(String image) implements Filter {
-
-    static Optional<BuiltImageFilter> of(Task task) {
-      String image = task.getSpec().getContainer().getImage();
-      return ServiceOption.BUILT_IMAGE.value(task.getServiceAnnotations()).filter(image::equals)
-          .map(built -> new BuiltImageFilter(built.replaceFirst("@.*", "")));
-    }
-
-    @Override
-    public boolean passes(Host host) {
-      return host.carrier() != NetworkCarrier.DOCKER_ENGINE;
-    }
-
-    @Override
-    public String asksFor() {
-      return "swarmd for image " + image + ", which no registry has";
-    }
-
-    @Override
-    public String explain(int refusedNodes) {
-      return Filter.onNodes("no swarmd", refusedNodes);
-    }
-  }
-
   /** The node runs fewer tasks of the service than the most per node. Each set of a blue-green update has that many. */
   private record MaxReplicasFilter(String serviceId, long taskSet, long maxReplicas) implements Filter {
 
@@ -390,84 +312,6 @@ public final class Filters {
     @Override
     public String explain(int refusedNodes) {
       return "max replicas per node limit exceed";
-    }
-  }
-
-  /**
-   * The node runs containers, if the task needs one.
-   *
-   * @param need the option or image that needs a container
-   */
-  record ContainerFilter(String need) implements Filter {
-
-    static Optional<ContainerFilter> of(Task task) {
-      return EngineNeed.of(task.getSpec()).map(ContainerFilter::new);
-    }
-
-    @Override
-    public boolean passes(Host host) {
-      return EngineNeed.isMetBy(host.node().getDescription());
-    }
-
-    @Override
-    public String asksFor() {
-      return "Docker Engine for " + need;
-    }
-
-    @Override
-    public String explain(int refusedNodes) {
-      return Filter.onNodes("no Docker Engine", refusedNodes);
-    }
-  }
-
-  /** The node's Docker Engine knows all options of the task. An older one would ignore them. */
-  private record EngineFilter(List<NewerOption> asked) implements Filter {
-
-    static Optional<EngineFilter> of(Task task) {
-      List<NewerOption> asked = NewerOption.of(task.getSpec());
-      return asked.isEmpty() ? Optional.empty() : Optional.of(new EngineFilter(asked));
-    }
-
-    @Override
-    public boolean passes(Host host) {
-      return cause(host).isEmpty();
-    }
-
-    @Override
-    public String cause(Host host) {
-      return EngineApi.of(host.node().getDescription().getEngine())
-          .flatMap(engine -> NewerOption.missing(asked, engine, host.carrier() == NetworkCarrier.DOCKER_ENGINE)
-              .map(missing -> missing + ", the Engine speaks " + engine))
-          .orElse("");
-    }
-
-    @Override
-    public String explain(int refusedNodes) {
-      return Filter.onNodes("Docker Engine too old", refusedNodes);
-    }
-  }
-
-  /** The node does not report a full disk. */
-  private record DiskFilter() implements Filter {
-
-    /** The container of an attachment already exists. */
-    static Optional<DiskFilter> of(Task task) {
-      return task.getSpec().hasAttachment() ? Optional.empty() : Optional.of(new DiskFilter());
-    }
-
-    @Override
-    public boolean passes(Host host) {
-      return DiskLabels.full(host.node().getDescription()).isEmpty();
-    }
-
-    @Override
-    public String detail(Host host) {
-      return DiskLabels.full(host.node().getDescription()).orElse("");
-    }
-
-    @Override
-    public String explain(int refusedNodes) {
-      return Filter.onNodes("disk full", refusedNodes);
     }
   }
 

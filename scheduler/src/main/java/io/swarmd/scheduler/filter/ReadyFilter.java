@@ -1,8 +1,8 @@
 package io.swarmd.scheduler.filter;
 
-import io.swarmd.api.NodeSpec.Availability;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus.State;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.scheduler.host.Host;
 import java.util.Locale;
 
@@ -10,7 +10,7 @@ import java.util.Locale;
 public final class ReadyFilter implements Filter {
 
   public static boolean ready(Node node) {
-    return node.getStatus().getState() == State.READY && node.getSpec().getAvailability() == Availability.ACTIVE;
+    return NodeFitness.takesTasks(node);
   }
 
   @Override

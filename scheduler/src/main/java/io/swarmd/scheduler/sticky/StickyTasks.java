@@ -4,8 +4,10 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.Team;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.Sticky;
+import io.swarmd.scheduler.host.Host;
 import io.swarmd.scheduler.host.Hosts;
 import io.swarmd.scheduler.volume.Volumes;
 import io.swarmd.store.Change;
@@ -50,6 +52,17 @@ public final class StickyTasks {
       }
       return new Unit(placement.key(), writes);
     }
+  }
+
+  /** What the scheduler does with a decided task. */
+  public sealed interface Next {
+
+    record AnyNode() implements Next {}
+
+    record On(Host host) implements Next {}
+
+    /** @param error empty to leave the task as it is */
+    record Wait(Optional<String> error) implements Next {}
   }
 
   private final Hosts hosts;
@@ -161,6 +174,20 @@ public final class StickyTasks {
     }
     changed.clear();
     return all;
+  }
+
+  /** Ask right before placing the task: other tasks may have filled its node since the decision. */
+  public Next next(Decided decision, Optional<Team> team) {
+    return switch (decision.destination()) {
+      case Destination.Anywhere _, Destination.Away _ -> new Next.AnyNode();
+      case Destination.Absent absent -> new Next.Wait(Optional.of(absent.error()));
+      // Every update passes through this, and clients would show an error as a failure.
+      case Destination.Occupied _ -> new Next.Wait(Optional.of(""));
+      case Destination.Home home -> hosts.find(home.nodeId()).filter(Host::present).map(host -> {
+        Optional<String> error = home.refusal(decision.task(), host, volumes, team);
+        return error.isEmpty() ? new Next.On(host) : new Next.Wait(error);
+      }).map(Next.class::cast).orElse(new Next.Wait(Optional.empty()));
+    };
   }
 
   private void forgetDecision(String taskId) {

@@ -16,11 +16,13 @@ import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.WaitingReason;
 import io.swarmd.model.constraint.Constraint;
 import io.swarmd.model.constraint.KnownKeys;
-import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.model.engine.EngineNeed;
 import io.swarmd.model.network.HostNetwork;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.placement.NodeRule;
+import io.swarmd.model.placement.NodeRules;
+import io.swarmd.model.placement.RequestedNetworks.RequestedNetwork;
 import io.swarmd.model.port.PortNumber;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.resource.Available;
@@ -37,7 +39,6 @@ import io.swarmd.model.volume.RequestedVolume;
 import io.swarmd.model.volume.VolumeSource;
 import io.swarmd.scheduler.Standing;
 import io.swarmd.scheduler.filter.Filters;
-import io.swarmd.scheduler.filter.NetworkFilter.RequestedNetwork;
 import io.swarmd.scheduler.filter.ReadyFilter;
 import io.swarmd.scheduler.host.Charge;
 import io.swarmd.scheduler.host.Host;
@@ -167,24 +168,27 @@ final class ServiceAdvice {
       return ServiceOption.WARN_OF_UNKNOWN_LABELS.isOn(service.getSpec()) ? Optional.empty() // warned elsewhere
           : Optional.of(ofConstraints(constraints, up));
     }
-    Optional<String> need = EngineNeed.of(task);
-    List<Node> able = allowed.stream()
-        .filter(node -> need.isEmpty() || EngineNeed.isMetBy(node.getDescription())).toList();
-    if (able.isEmpty()) {
-      return Optional.of("add a node with Docker Engine" + (allowed.size() < up.size() ? " that its constraints allow" : "")
-          + ": no node has one for " + need.get());
+    Task asking = NodeRules.taskOf(service);
+    List<Node> able = allowed;
+    // A node without an Engine fails other rules too, but this one says more. The team's rule has its own advice.
+    for (NodeRules kind : Stream.concat(Stream.of(NodeRules.CONTAINER), Stream.of(NodeRules.values())).distinct().toList()) {
+      Optional<NodeRule> rule = kind.of(asking, Optional.empty());
+      List<Node> passing = rule.isEmpty() ? able : able.stream().filter(rule.get().passes()).toList();
+      if (passing.isEmpty()) {
+        return Optional.of(kind != NodeRules.CONTAINER ? ofRule(rule.get(), able) : "add a node with Docker Engine"
+            + (allowed.size() < up.size() ? " that its constraints allow" : "") + ": no node has one for "
+            + EngineNeed.of(task).orElseThrow());
+      }
+      able = passing;
     }
-    return ofSettings(service.getSpec().getAnnotations(), able).or(() -> ofResources(Available.reservedBy(task), able))
-        .or(() -> ofFolders(task, able));
+    List<Node> left = able;
+    return ofResources(Available.reservedBy(task), left).or(() -> ofFolders(task, left));
   }
 
-  private static Optional<String> ofSettings(Annotations service, List<Node> nodes) {
-    return NodeRequirement.of(service).flatMap(need -> {
-      List<Optional<String>> missing = nodes.stream().map(node -> need.missingOn(node.getDescription())).distinct().toList();
-      return missing.contains(Optional.<String>empty()) ? Optional.empty()
-          : Optional.of("add a node that can do " + need.text() + ": no other can ("
-              + missing.stream().map(Optional::orElseThrow).sorted().collect(Collectors.joining(", ")) + ")");
-    });
+  private static String ofRule(NodeRule rule, List<Node> failing) {
+    return "add a node that can do " + (rule.asksFor().isEmpty() ? "this" : rule.asksFor()) + ": no other can ("
+        + failing.stream().map(rule.cause()).map(cause -> cause.isEmpty() ? rule.failure() : cause).distinct().sorted()
+            .collect(Collectors.joining(", ")) + ")";
   }
 
   private static String ofConstraints(List<Constraint> constraints, List<Node> up) {

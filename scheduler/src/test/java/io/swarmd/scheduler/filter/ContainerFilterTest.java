@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarmd.api.Node;
 import io.swarmd.api.Task;
 import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.placement.NodeRules;
 import io.swarmd.scheduler.host.Host;
 import io.swarmd.scheduler.host.Hosts;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,7 +32,7 @@ class ContainerFilterTest {
   @ParameterizedTest
   @CsvSource({"nginx, false, image nginx", "host, true, a terminal"})
   void containersGoWhereThereIsAnEngine(String image, boolean terminal, String need) {
-    Filters.ContainerFilter filter = Filters.ContainerFilter.of(task(image, terminal)).orElseThrow();
+    Filter filter = filter(NodeRules.CONTAINER, task(image, terminal)).orElseThrow();
     assertThat(filter.passes(host("docker"))).isTrue();
     assertThat(filter.passes(host("process"))).isFalse();
     assertThat(filter.asksFor()).isEqualTo("Docker Engine for " + need);
@@ -39,7 +41,11 @@ class ContainerFilterTest {
 
   @Test
   void processesGoAnywhere() {
-    assertThat(Filters.ContainerFilter.of(task("host", false))).isEmpty();
-    assertThat(Filters.ContainerFilter.of(task("host:latest", false))).isEmpty();
+    assertThat(filter(NodeRules.CONTAINER, task("host", false))).isEmpty();
+    assertThat(filter(NodeRules.CONTAINER, task("host:latest", false))).isEmpty();
+  }
+
+  private static Optional<Filter> filter(NodeRules rule, Task task) {
+    return rule.of(task, Optional.empty()).map(Filters.OfNode::new);
   }
 }

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Task;
+import io.swarmd.model.placement.NodeRules;
 import io.swarmd.scheduler.filter.Filters.Reason;
+import io.swarmd.scheduler.host.GpuChoice;
 import io.swarmd.scheduler.host.Host;
 import io.swarmd.scheduler.host.Hosts;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,10 +36,10 @@ class SettingFilterTest {
     return host(labels);
   }
 
-  private static SettingFilter filter(String label, String value) {
+  private static Filter filter(String label, String value) {
     Task.Builder task = Task.newBuilder();
     task.getServiceAnnotationsBuilder().putLabels(label, value);
-    return SettingFilter.of(task.build()).orElseThrow();
+    return new Filters.GpuFilter(NodeRules.SETTINGS.of(task.build(), Optional.empty()).orElseThrow(), GpuChoice.of(task.build()));
   }
 
   @Test
@@ -56,7 +59,7 @@ class SettingFilterTest {
   void otherLabelsAreNoReason() {
     Task.Builder task = Task.newBuilder();
     task.getServiceAnnotationsBuilder().putLabels("swarmd.privileged", "false").putLabels("swarmd.avoid", "spot");
-    assertThat(SettingFilter.of(task.build())).isEmpty();
+    assertThat(NodeRules.SETTINGS.of(task.build(), Optional.empty())).isEmpty();
   }
 
   @ParameterizedTest

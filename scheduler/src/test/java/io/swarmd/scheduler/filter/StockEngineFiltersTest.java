@@ -7,11 +7,11 @@ import io.swarmd.api.NodeStatus;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.Task;
 import io.swarmd.model.node.NetworkCarrier;
-import io.swarmd.scheduler.filter.Filters.BuiltImageFilter;
-import io.swarmd.scheduler.filter.Filters.HostAddressFilter;
+import io.swarmd.model.placement.NodeRules;
 import io.swarmd.scheduler.host.Host;
 import io.swarmd.scheduler.host.Hosts;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,22 +33,22 @@ class StockEngineFiltersTest {
   void portsOfOneAddressGoWhereTheyAreNotOpenedToAll() {
     Task.Builder task = Task.newBuilder();
     task.getServiceAnnotationsBuilder().putLabels("swarmd.host-ip", "127.0.0.1");
-    assertThat(HostAddressFilter.of(task.build())).as("without ports").isEmpty();
+    assertThat(filter(NodeRules.HOST_ADDRESSES, task.build())).as("without ports").isEmpty();
     task.getEndpointBuilder().getSpecBuilder().addPorts(PortConfig.newBuilder().setTargetPort(80).setPublishedPort(8080));
 
-    HostAddressFilter filter = HostAddressFilter.of(task.build()).orElseThrow();
+    Filter filter = filter(NodeRules.HOST_ADDRESSES, task.build()).orElseThrow();
     assertThat(filter.passes(host(true))).isTrue();
     assertThat(filter.passes(host(false))).isFalse();
     assertThat(filter.asksFor() + ": " + filter.explain(2)).isEqualTo("swarmd for label swarmd.host-ip: no swarmd on 2 nodes");
-    assertThat(HostAddressFilter.of(task.clearServiceAnnotations().build())).isEmpty();
+    assertThat(filter(NodeRules.HOST_ADDRESSES, task.clearServiceAnnotations().build())).isEmpty();
   }
 
   @Test
   void blueGreenTasksGoWhereTheyCanRunWithoutTraffic() {
     Task.Builder task = Task.newBuilder();
-    assertThat(BlueGreenFilter.of(task.build())).isEmpty();
+    assertThat(filter(NodeRules.BLUE_GREEN, task.build())).isEmpty();
     task.getServiceAnnotationsBuilder().putLabels("swarmd.update", "blue-green");
-    BlueGreenFilter filter = BlueGreenFilter.of(task.build()).orElseThrow();
+    Filter filter = filter(NodeRules.BLUE_GREEN, task.build()).orElseThrow();
 
     assertThat(filter.passes(host(true))).isTrue();
     assertThat(filter.passes(host(false))).isFalse();
@@ -82,15 +82,19 @@ class StockEngineFiltersTest {
   void anImageThatOnlyNodesHaveIsNotAskedOfARegistry() {
     Task.Builder task = Task.newBuilder();
     task.getSpecBuilder().getContainerBuilder().setImage("myapp:1@sha256:built");
-    assertThat(BuiltImageFilter.of(task.build())).isEmpty();
+    assertThat(filter(NodeRules.BUILT_IMAGE, task.build())).isEmpty();
     task.getServiceAnnotationsBuilder().putLabels("swarmd.built-image", "myapp:1@sha256:built");
 
-    BuiltImageFilter filter = BuiltImageFilter.of(task.build()).orElseThrow();
+    Filter filter = filter(NodeRules.BUILT_IMAGE, task.build()).orElseThrow();
     assertThat(filter.passes(host(true))).isTrue();
     assertThat(filter.passes(host(false))).isFalse();
     assertThat(filter.asksFor() + ": " + filter.explain(1))
         .isEqualTo("swarmd for image myapp:1, which no registry has: no swarmd on 1 node");
     task.getSpecBuilder().getContainerBuilder().setImage("nginx:1");
-    assertThat(BuiltImageFilter.of(task.build())).as("a label that outlived its image").isEmpty();
+    assertThat(filter(NodeRules.BUILT_IMAGE, task.build())).as("a label that outlived its image").isEmpty();
+  }
+
+  private static Optional<Filter> filter(NodeRules rule, Task task) {
+    return rule.of(task, Optional.empty()).map(Filters.OfNode::new);
   }
 }

@@ -99,6 +99,16 @@ class PlacementAdviceTest {
     assertThat(ServiceAdvice.onNodes(service.build(), StoreState.of(objects.toArray(Message[]::new)))).isEmpty();
   }
 
+  @Test
+  void everyRuleOfTheSchedulerIsWarnedOf() {
+    Service.Builder service = Service.newBuilder();
+    service.getSpecBuilder().getTaskBuilder().getPlacementBuilder().addPlatformsBuilder().setOs("windows");
+    Node.Builder node = Node.newBuilder().setId("w1");
+    node.getStatusBuilder().setState(State.READY);
+    assertThat(ServiceAdvice.onNodes(service.build(), StoreState.of(node.build())))
+        .hasValue("add a node that can do windows: no other can (unsupported platform)");
+  }
+
   private static void bind(TaskSpec.Builder task, String folder) {
     task.getContainerBuilder().addMounts(Mount.newBuilder().setType(Mount.Type.BIND).setSource(folder).setTarget("/x"));
   }

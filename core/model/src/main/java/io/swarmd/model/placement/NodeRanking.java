@@ -6,10 +6,7 @@ import io.swarmd.api.Placement;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
-import io.swarmd.model.constraint.Constraint;
-import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeLabel;
-import io.swarmd.model.platform.PlatformMatch;
 import io.swarmd.model.service.ServiceOption;
 import java.time.Instant;
 import java.util.List;
@@ -23,7 +20,7 @@ import java.util.stream.Stream;
  * here and nowhere else. The criteria, in the order in which they decide:
  *
  * <ol>
- * <li>{@link Requirements} exclude nodes. The scheduler has more such rules, as it knows all tasks: those in its {@code Filters}.
+ * <li>{@link NodeRules} exclude nodes. The scheduler has more such rules, as it knows all tasks: those in its {@code Filters}.
  * <li>{@link #levels} divide the nodes into branches. The branch with the fewest tasks of the service comes first.
  * <li>{@link Rank} compares the nodes of one branch.
  * </ol>
@@ -45,22 +42,6 @@ public record NodeRanking(String serviceId, long specVersion, Placement placemen
   private static NodeRanking of(String serviceId, long specVersion, TaskSpec spec, Annotations service) {
     return new NodeRanking(serviceId, specVersion, spec.getPlacement(),
         levels(spec.getPlacement(), service), ServiceOption.SPREAD_BY_RESERVATION.isOn(service));
-  }
-
-  /** Parses the constraints, so call it once for many nodes. */
-  public Requirements requirements() {
-    return new Requirements(placement, Constraint.parseOrNone(placement.getConstraintsList()));
-  }
-
-  public record Requirements(Placement placement, List<Constraint> constraints) {
-
-    /** Whether the node may run one more task of the service, as far as the node itself and its tasks of the service show. */
-    public boolean admit(Node node, int tasksOfService) {
-      return NodeFitness.takesTasks(node)
-          && Constraint.allMatch(constraints, node)
-          && (placement.getPlatformsCount() == 0 || PlatformMatch.matchesAny(placement.getPlatformsList(), node))
-          && (placement.getMaxReplicas() == 0 || Long.compareUnsigned(tasksOfService, placement.getMaxReplicas()) < 0);
-    }
   }
 
   /** Avoided nodes first, then one for each preference. */

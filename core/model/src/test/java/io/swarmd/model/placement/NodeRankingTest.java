@@ -9,6 +9,8 @@ import io.swarmd.api.Service;
 import io.swarmd.model.placement.NodeRanking.Rank;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,27 +27,28 @@ class NodeRankingTest {
   }
 
   private static NodeRanking ranking(Map<String, String> labels) {
+    return NodeRanking.of(service(labels));
+  }
+
+  private static Service service(Map<String, String> labels) {
     Service.Builder service = Service.newBuilder();
     service.getSpecBuilder().getAnnotationsBuilder().putAllLabels(labels);
     service.getSpecBuilder().getTaskBuilder().getPlacementBuilder().setMaxReplicas(2)
         .addConstraints("node.labels.zone!=west")
         .addPlatforms(io.swarmd.api.Platform.newBuilder().setArchitecture("amd64"))
         .addPreferencesBuilder().getSpreadBuilder().setSpreadDescriptor("node.labels.zone");
-    return NodeRanking.of(service.build());
+    return service.build();
   }
 
   @Test
   void nodesThatDoNotFitAreExcluded() {
-    NodeRanking.Requirements requirements = ranking(Map.of()).requirements();
-    assertThat(requirements.admit(node("east"), 1)).isTrue();
-    assertThat(requirements.admit(node("east"), 2)).as("with as many tasks as it may have").isFalse();
-    assertThat(requirements.admit(node("west"), 0)).as("against the constraint").isFalse();
-    Node.Builder drained = node("east").toBuilder();
-    drained.getSpecBuilder().setAvailability(Availability.DRAIN);
-    assertThat(requirements.admit(drained.build(), 0)).as("drained").isFalse();
+    Predicate<Node> canRun = NodeRules.canRun(service(Map.of()), Optional.empty());
+    assertThat(canRun).accepts(node("east")).rejects(node("west"));
+    assertThat(NodeRules.canRun(service(Map.of("swarmd.update", "blue-green")), Optional.empty()))
+        .as("a stock Engine").rejects(node("east"));
     Node.Builder other = node("east").toBuilder();
     other.getDescriptionBuilder().getPlatformBuilder().setArchitecture("aarch64");
-    assertThat(requirements.admit(other.build(), 0)).as("of another platform").isFalse();
+    assertThat(canRun.test(other.build())).as("of another platform").isFalse();
   }
 
   @Test

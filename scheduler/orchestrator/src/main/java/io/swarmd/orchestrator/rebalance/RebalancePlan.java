@@ -5,6 +5,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.drift.TaskDrift;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.placement.NodeRanking;
 import io.swarmd.model.placement.NodeRanking.Level;
 import io.swarmd.model.task.TaskStates;
@@ -39,10 +40,10 @@ record RebalancePlan(List<Move> moves) {
 
   /**
    * @param tasks all tasks of the service
-   * @param refused whether a node refused a task of the service
+   * @param canRun accepts the nodes that can run a task of the service
    */
   static RebalancePlan of(Service service, Collection<Task> tasks, Collection<Node> nodes, TaskDrift drift,
-      Predicate<String> refused) {
+      Predicate<Node> canRun) {
     Map<Long, List<Task>> slots = tasks.stream().filter(TaskStates::wanted)
         .collect(Collectors.groupingBy(Task::getSlot, TreeMap::new, Collectors.toList()));
     boolean asAsked = slots.size() == service.getSpec().getReplicated().getReplicas()
@@ -55,7 +56,7 @@ record RebalancePlan(List<Move> moves) {
     int room = Math.min(UpdateRule.of(service).parallelism(), MAX_MOVES) - (slots.size() - resting.size());
     NodeRanking ranking = NodeRanking.of(service);
     return room <= 0 ? NONE
-        : new RebalancePlan(moves(room, resting, places(ranking, slots.values(), nodes, refused), ranking.levels()));
+        : new RebalancePlan(moves(room, resting, places(ranking, slots.values(), nodes, canRun), ranking.levels()));
   }
 
   /** The task of a slot that is not changing. */
@@ -88,14 +89,14 @@ record RebalancePlan(List<Move> moves) {
 
   /** The nodes that may take a task or have one. A moving slot counts on its target node. */
   private static Map<String, Place> places(NodeRanking ranking, Collection<List<Task>> slots, Collection<Node> nodes,
-      Predicate<String> refused) {
+      Predicate<Node> canRun) {
     Map<String, Integer> counts = new HashMap<>();
     slots.forEach(slot -> counts.merge(MovingSlot.newest(slot).getNodeId(), 1, Integer::sum));
-    NodeRanking.Requirements requirements = ranking.requirements();
+    long most = ranking.placement().getMaxReplicas();
     Map<String, Place> places = new TreeMap<>();
     for (Node node : nodes) {
       int count = counts.getOrDefault(node.getId(), 0);
-      boolean open = requirements.admit(node, count) && !refused.test(node.getId())
+      boolean open = NodeFitness.takesTasks(node) && canRun.test(node) && (most == 0 || Long.compareUnsigned(count, most) < 0)
           && ranking.levels().stream().noneMatch(level -> level.isLast(level.branchOf(node)));
       if (open || count > 0) {
         places.put(node.getId(), new Place(node.getId(), count, open,

@@ -6,13 +6,11 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.api.UpdateStatus.UpdateState;
-import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.drift.TaskDrift;
-import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.placement.NodeRules;
 import io.swarmd.model.resource.Available;
-import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.ServiceOption;
@@ -201,21 +199,14 @@ public final class Rebalancer {
       return;
     }
     Set<String> refused = refusals.getOrDefault(service.getId(), Set.of());
-    ServiceConstraints ofTeam = new ServiceConstraints(Teams.constraints(service, view));
     RebalancePlan plan = RebalancePlan.of(service, view.find(Index.TASK_BY_SERVICE, service.getId()),
         view.all(Table.NODE), drift(service, view),
-        id -> refused.contains(id) || leavesOut(service, id, view) || view.get(Table.NODE, id).filter(ofTeam::met).isEmpty());
+        NodeRules.canRun(service, Teams.of(service, view)).and(node -> !refused.contains(node.getId())));
     for (RebalancePlan.Move move : plan.moves()) {
       if (!work.inFlight(Slot.of(move.old())) && move.old().getTaskSet() == service.getRollout().getServingSet()) {
         begin(service, move, view, now);
       }
     }
-  }
-
-  /** The scheduler gives no task of a blue-green service to a stock Engine. */
-  private static boolean leavesOut(Service service, String nodeId, StoreView view) {
-    return service.getSpec().getAnnotations().containsLabels(RolloutPolicy.UPDATE)
-        && view.get(Table.NODE, nodeId).filter(node -> NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE).isPresent();
   }
 
   private void begin(Service service, RebalancePlan.Move move, StoreView view, Instant now) {

@@ -1,17 +1,12 @@
 package io.swarmd.orchestrator.rollout;
 
 import io.swarmd.api.Node;
-import io.swarmd.api.Platform;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.Rollout;
-import io.swarmd.model.constraint.ServiceConstraints;
-import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.model.drift.TaskDrift;
-import io.swarmd.model.engine.EngineNeed;
 import io.swarmd.model.node.NodeFitness;
-import io.swarmd.model.platform.PlatformMatch;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.rollout.RolloutText;
 import io.swarmd.model.rollout.SlotVersions;
@@ -22,10 +17,10 @@ import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.slot.Slots;
 import io.swarmd.orchestrator.update.TaskEnd;
+import io.swarmd.orchestrator.work.GlobalNodes;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.access.Teams;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -54,7 +49,7 @@ record RolloutSlots(Rollout.Trial trial, long all, long wanted, long up, List<Ta
     List<Task> tasks = view.find(Index.TASK_BY_SERVICE, stored.getId()).stream()
         .filter(task -> !TaskStates.leaving(task) && !task.hasJobIteration()).toList();
     boolean global = ServiceMode.of(present) == ServiceMode.GLOBAL;
-    List<Node> nodes = global ? nodes(present, view) : List.of();
+    List<Node> nodes = global ? GlobalNodes.of(present, view) : List.of();
     long all = global ? nodes.size() : present.getSpec().getReplicated().getReplicas();
     Rollout.Trial.Builder trial = stored.getRollout().getTrial().toBuilder();
     long wanted = all;
@@ -76,25 +71,6 @@ record RolloutSlots(Rollout.Trial trial, long all, long wanted, long up, List<Ta
     return new RolloutSlots(trial.build(), all, wanted, Math.min(wanted, up.stream().map(Slot::of).distinct().count()),
         up.stream().filter(runs).toList(),
         tasks.stream().filter(tried.negate().and(runs).and(task -> TaskRole.of(chosen, task).getsTraffic())).toList());
-  }
-
-  private static List<Node> nodes(Service service, StoreView view) {
-    ServiceConstraints constraints = ServiceConstraints.of(service.getSpec().getTask()).and(Teams.constraints(service, view));
-    List<Node> allowed =
-        view.all(Table.NODE).stream().filter(node -> NodeFitness.holdsGlobalTasks(node) && constraints.met(node)).toList();
-    List<Node> able = allowed.stream().filter(canRun(service)).toList();
-    // If no node can, a canary waits and says why.
-    return able.isEmpty() ? allowed : able;
-  }
-
-  /** A global service has a task also on a node that lacks its platform, an Engine or a device. That task waits for good. */
-  private static Predicate<Node> canRun(Service service) {
-    List<Platform> platforms = service.getSpec().getTask().getPlacement().getPlatformsList();
-    boolean needsEngine = EngineNeed.of(service.getSpec().getTask()).isPresent();
-    Optional<NodeRequirement> settings = NodeRequirement.of(service.getSpec().getAnnotations());
-    return node -> (platforms.isEmpty() || PlatformMatch.matchesAny(platforms, node))
-        && (!needsEngine || EngineNeed.isMetBy(node.getDescription()))
-        && settings.flatMap(need -> need.missingOn(node.getDescription())).isEmpty();
   }
 
   /**

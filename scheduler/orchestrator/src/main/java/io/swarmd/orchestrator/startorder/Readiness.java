@@ -4,7 +4,6 @@ import io.swarmd.api.Annotations;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.rollout.TaskRole;
@@ -15,10 +14,10 @@ import io.swarmd.model.startorder.StartOrder.Dependency;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
+import io.swarmd.orchestrator.work.GlobalNodes;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.access.Teams;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -98,15 +97,9 @@ public final class Readiness {
       return switch (service.getSpec().getModeCase()) {
         case REPLICATED -> service.getSpec().getReplicated().getReplicas();
         case REPLICATED_JOB -> Math.min(service.getSpec().getReplicatedJob().getMaxConcurrent(), all());
-        case GLOBAL, GLOBAL_JOB -> nodes();
+        case GLOBAL, GLOBAL_JOB -> GlobalNodes.of(service, view).stream().filter(node -> !NodeFitness.paused(node)).count();
         case MODE_NOT_SET -> 0;
       };
-    }
-
-    private long nodes() {
-      ServiceConstraints constraints = ServiceConstraints.of(service.getSpec().getTask()).and(Teams.constraints(service, view));
-      return view.all(Table.NODE).stream()
-          .filter(node -> NodeFitness.holdsGlobalTasks(node) && !NodeFitness.paused(node) && constraints.met(node)).count();
     }
 
     private Optional<String> failure() {

@@ -9,6 +9,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.model.drift.TaskDrift;
+import io.swarmd.model.placement.NodeRules;
 import io.swarmd.model.service.ServiceOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,8 @@ class RebalancePlanTest {
         .toList();
     List<Node> nodes = new ArrayList<>(List.of(zoned("a", "1"), zoned("b", "2")));
     nodes.addAll(List.of(more));
-    return RebalancePlan.of(service, tasks, nodes, new TaskDrift(service, id -> Optional.empty()), id -> false)
+    return RebalancePlan.of(service, tasks, nodes, new TaskDrift(service, id -> Optional.empty()),
+        NodeRules.canRun(service, Optional.empty()))
         .moves().stream().map(RebalancePlan.Move::target).toList();
   }
 

@@ -6,6 +6,7 @@ import static io.swarmd.orchestrator.TestObjects.running;
 import static io.swarmd.orchestrator.TestObjects.task;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.api.Node;
 import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
@@ -132,6 +133,16 @@ class StartGateTest {
     given("db:service_healthy", db, node("m"), running(db, "d1", 0, "n"));
     assertThat(says()).isEqualTo("waits for db: 1 of 2 healthy");
     rig.write(tx -> tx.delete(Table.NODE, "m")).pass(Duration.ofMillis(200));
+    assertThat(mayStart()).isTrue();
+  }
+
+  @Test
+  void aNodeThatCannotRunAGlobalServiceIsNotWaitedFor() {
+    Service db = named(TestObjects.global("db"));
+    Node.Builder withoutEngine = node("m").toBuilder();
+    withoutEngine.getDescriptionBuilder().getEngineBuilder().putLabels("executor", "process");
+    given("db:service_healthy", db, withoutEngine.build(), running(db, "d1", 0, "n"));
+    rig.pass(Duration.ofMillis(200));
     assertThat(mayStart()).isTrue();
   }
 

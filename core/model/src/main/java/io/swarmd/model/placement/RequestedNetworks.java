@@ -1,4 +1,4 @@
-package io.swarmd.scheduler.filter;
+package io.swarmd.model.placement;
 
 import io.swarmd.api.Network;
 import io.swarmd.api.Node;
@@ -6,7 +6,6 @@ import io.swarmd.api.Task;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NetworkLabels;
-import io.swarmd.scheduler.host.Host;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,81 +15,78 @@ import java.util.Optional;
  *
  * @param attachment whether the node asked for the task itself, for a container that it already runs
  */
-public record NetworkFilter(List<RequestedNetwork> networks, boolean attachment) implements Filter {
+public record RequestedNetworks(List<RequestedNetwork> networks, boolean attachment) {
 
   /** In characters. Nodes report these texts, and errors of tasks should stay short. */
   private static final int LONGEST_CAUSE = 200;
 
-  static Optional<NetworkFilter> of(Task task) {
-    List<RequestedNetwork> networks = RequestedNetwork.of(task);
-    return networks.isEmpty() ? Optional.empty()
-        : Optional.of(new NetworkFilter(networks, task.getSpec().hasAttachment()));
+  static Optional<NodeRule> rule(Task task) {
+    RequestedNetworks asked = new RequestedNetworks(RequestedNetwork.of(task), task.getSpec().hasAttachment());
+    return asked.networks.isEmpty() ? Optional.empty()
+        : Optional.of(new NodeRule("", asked.failure(), asked::passes, asked::cause, asked::cause));
   }
 
-  @Override
-  public boolean passes(Host host) {
-    return attachment || carries(host) && unencrypted(host).isEmpty() && withoutFamily(host).isEmpty();
+  private boolean passes(Node node) {
+    return attachment || carries(node) && unencrypted(node).isEmpty() && withoutFamily(node).isEmpty();
   }
 
-  @Override
-  public String cause(Host host) {
-    if (!carries(host)) {
-      return whyNotCarried(labels(host.node()));
+  private String cause(Node node) {
+    if (!carries(node)) {
+      return whyNotCarried(labels(node));
     }
-    Optional<RequestedNetwork> unencrypted = unencrypted(host);
+    Optional<RequestedNetwork> unencrypted = unencrypted(node);
     if (unencrypted.isPresent()) {
-      return "network " + unencrypted.get().name() + " needs " + whyNotEncrypted(unencrypted.get().encryption(), host);
+      return "network " + unencrypted.get().name() + " needs " + whyNotEncrypted(unencrypted.get().encryption(), node);
     }
-    return withoutFamily(host)
+    return withoutFamily(node)
         .map(network -> "network " + network.name() + " has IPv6, which the kernel there does not know").orElse("");
   }
 
-  @Override
-  public String explain(int refusedNodes) {
+  private String failure() {
     boolean publishes = networks.stream().anyMatch(RequestedNetwork::ofPorts);
     boolean connects = networks.stream().anyMatch(network -> !network.ofPorts());
     String asked = !publishes ? "overlay networks" : connects ? "overlay networks and published ports"
         : "published ports";
-    return Filter.onNodes(asked + " not available", refusedNodes);
+    return asked + " not available";
   }
 
-  private static boolean carries(Host host) {
-    return host.carrier() != NetworkCarrier.NOBODY;
+  private static boolean carries(Node node) {
+    return NetworkCarrier.of(node) != NetworkCarrier.NOBODY;
   }
 
-  /** The first network whose encryption this host does not support. */
-  private Optional<RequestedNetwork> unencrypted(Host host) {
-    return networks.stream().filter(network -> !supports(host, network.encryption())).findFirst();
+  /** The first network whose encryption this node does not support. */
+  private Optional<RequestedNetwork> unencrypted(Node node) {
+    return networks.stream().filter(network -> !supports(node, network.encryption())).findFirst();
   }
 
-  private static boolean supports(Host host, Encryption encryption) {
+  private static boolean supports(Node node, Encryption encryption) {
     return switch (encryption) {
       case NONE -> true;
-      case IPSEC -> host.carrier() == NetworkCarrier.DOCKER_ENGINE;
-      case WIREGUARD -> host.carrier() == NetworkCarrier.SWARMD && !host.node().getTunnel().getPublicKey().isEmpty()
-          && NetworkLabels.WIREGUARD.equals(labels(host.node()).get(NetworkLabels.ENCRYPTS));
+      case IPSEC -> NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE;
+      case WIREGUARD -> NetworkCarrier.of(node) == NetworkCarrier.SWARMD && !node.getTunnel().getPublicKey().isEmpty()
+          && NetworkLabels.WIREGUARD.equals(labels(node).get(NetworkLabels.ENCRYPTS));
     };
   }
 
   /** Continues a sentence that ends with "needs". */
-  private static String whyNotEncrypted(Encryption encryption, Host host) {
+  private static String whyNotEncrypted(Encryption encryption, Node node) {
     if (encryption == Encryption.IPSEC) {
       return "IPsec, which only Docker Engines support";
     }
-    if (host.carrier() == NetworkCarrier.DOCKER_ENGINE) {
+    if (NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE) {
       return "WireGuard, which Docker Engines do not support";
     }
-    Map<String, String> labels = labels(host.node());
-    String refusal = host.node().getTunnel().getRefusal();
+    Map<String, String> labels = labels(node);
+    String refusal = node.getTunnel().getRefusal();
     return "WireGuard, and " + (!NetworkLabels.WIREGUARD.equals(labels.get(NetworkLabels.ENCRYPTS))
         ? reported(labels, NetworkLabels.ENCRYPTS_MISSING, "swarmd there does not support it")
         : refusal.isEmpty() ? "the managers have not accepted its key yet" : firstLine(refusal));
   }
 
-  /** The first network with IPv6 if this host has none. */
-  private Optional<RequestedNetwork> withoutFamily(Host host) {
+  /** The first network with IPv6 if this node has none. */
+  private Optional<RequestedNetwork> withoutFamily(Node node) {
     return networks.stream().filter(RequestedNetwork::ipv6)
-        .filter(network -> NetworkLabels.NONE.equals(labels(host.node()).get(NetworkLabels.IPV6))).findFirst();
+        .filter(network -> NetworkLabels.NONE.equals(labels(node).get(NetworkLabels.IPV6))).findFirst();
   }
 
   private static String whyNotCarried(Map<String, String> labels) {

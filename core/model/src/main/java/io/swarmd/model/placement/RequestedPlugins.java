@@ -1,57 +1,50 @@
-package io.swarmd.scheduler.filter;
+package io.swarmd.model.placement;
 
 import io.swarmd.api.EngineDescription;
 import io.swarmd.api.Mount;
 import io.swarmd.api.NetworkAttachment;
+import io.swarmd.api.Node;
 import io.swarmd.api.PluginDescription;
 import io.swarmd.api.Task;
 import io.swarmd.model.node.NetworkCarrier;
-import io.swarmd.scheduler.host.Host;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The node's engine has the volume, network and log plugins that the task needs (scheduling sheet, 2.4). A node without an
- * engine description passes. For overlay networks on nodes that run swarmd see {@link NetworkFilter}.
+ * engine description passes. For overlay networks on nodes that run swarmd see {@link RequestedNetworks}.
  *
  * @param logDriver empty for the engine's default
  */
-record PluginFilter(Set<String> volumeDrivers, Set<String> networkDrivers, String logDriver) implements Filter {
+record RequestedPlugins(Set<String> volumeDrivers, Set<String> networkDrivers, String logDriver) {
 
   private static final String OVERLAY = "overlay";
 
-  static Optional<PluginFilter> of(Task task) {
+  static Optional<NodeRule> rule(Task task) {
     String logDriver = task.getSpec().getLogDriver().getName();
-    PluginFilter filter = new PluginFilter(volumeDrivers(task), networkDrivers(task),
+    RequestedPlugins plugins = new RequestedPlugins(volumeDrivers(task), networkDrivers(task),
         logDriver.equals("none") ? "" : logDriver);
-    return Optional.of(filter).filter(Predicate.not(PluginFilter::asksNothing));
+    return plugins.asksNothing() ? Optional.empty()
+        : Optional.of(NodeRule.of(plugins.asksFor(), "missing plugin", plugins::passes));
   }
 
-  @Override
-  public boolean passes(Host host) {
-    if (!host.node().getDescription().hasEngine()) {
+  private boolean passes(Node node) {
+    if (!node.getDescription().hasEngine()) {
       return true;
     }
-    EngineDescription engine = host.node().getDescription().getEngine();
+    EngineDescription engine = node.getDescription().getEngine();
     return volumeDrivers.stream().allMatch(name -> lists(engine, "Volume", name))
         && networkDrivers.stream().allMatch(name -> lists(engine, "Network", name)
-            || name.equals(OVERLAY) && host.carrier() != NetworkCarrier.DOCKER_ENGINE)
+            || name.equals(OVERLAY) && NetworkCarrier.of(node) != NetworkCarrier.DOCKER_ENGINE)
         && (logDriver.isEmpty() || listsNoLogPlugin(engine) || lists(engine, "Log", logDriver));
   }
 
-  @Override
-  public String asksFor() {
+  private String asksFor() {
     return Stream.of(volumeDrivers.stream().sorted(), networkDrivers.stream().sorted(), Stream.of(logDriver))
         .flatMap(names -> names).filter(name -> !name.isEmpty()).collect(Collectors.joining(", ", "plugin ", ""));
-  }
-
-  @Override
-  public String explain(int refusedNodes) {
-    return Filter.onNodes("missing plugin", refusedNodes);
   }
 
   private boolean asksNothing() {

@@ -1,0 +1,30 @@
+package io.swarmd.model.placement;
+
+import io.swarmd.api.Node;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * A rule that a node must pass to run a task, whatever else runs there. {@link NodeRules} has the list.
+ *
+ * @param asksFor what the task asks for, in the user's words; empty where the failure says it
+ * @param failure what is wrong with nodes that fail, in SwarmKit's words where it has the rule too
+ * @param cause why a node fails, for rules with several causes, which are counted apart
+ * @param detail what exactly is missing on a node that fails
+ */
+public record NodeRule(String asksFor, String failure, Predicate<Node> passes, Function<Node, String> cause,
+    Function<Node, String> detail) {
+
+  static NodeRule of(String asksFor, String failure, Predicate<Node> passes) {
+    return new NodeRule(asksFor, failure, passes, node -> "", node -> "");
+  }
+
+  /** A rule that nodes pass if there is no cause. */
+  static NodeRule byCause(String asksFor, String failure, Function<Node, String> cause) {
+    return new NodeRule(asksFor, failure, node -> cause.apply(node).isEmpty(), cause, cause);
+  }
+
+  NodeRule withDetail(Function<Node, String> missing) {
+    return new NodeRule(asksFor, failure, passes, cause, missing);
+  }
+}
