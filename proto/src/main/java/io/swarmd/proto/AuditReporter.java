@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reports refusals and logins to the audit log. It never blocks or throws, and any thread may call. Without a policy the managers
- * drop the reports.
+ * Reports rejections and logins to the audit log. It never blocks or throws, and any thread may call. Without a policy the
+ * managers drop the reports.
  *
- * <p>A server reports only what it decides itself. Managers audit by themselves every change, every gRPC call that ends with
+ * <p>A server reports only what it decides itself. Managers themselves audit every change, every gRPC call that ends with
  * {@code PERMISSION_DENIED}, and every connection into a task.
  */
 @FunctionalInterface

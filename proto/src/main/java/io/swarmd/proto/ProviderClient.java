@@ -29,8 +29,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
 /**
- * The HTTP of a login, for managers, the web UI and {@code swarmctl}: by https only, without redirects, and with limits on
- * time and size (teams sheet, 5.1). Its exceptions have messages for users.
+ * The HTTP client for OpenID Connect logins, used by managers, the web UI and {@code swarmctl}: HTTPS only, without redirects,
+ * and with limits on time and size (teams sheet, 5.1). Its exceptions have messages for users.
  */
 public final class ProviderClient implements AutoCloseable {
 

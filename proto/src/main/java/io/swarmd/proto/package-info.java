@@ -1,2 +1,2 @@
-/** What travels beside the messages of a call. */
+/** Helpers for calls: the calling user, audit reports, credentials, proxies and trusted CAs. */
 package io.swarmd.proto;

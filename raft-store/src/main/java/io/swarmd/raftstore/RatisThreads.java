@@ -5,7 +5,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The threads of a Ratis server. One of them closes the log when the server stops or the log cannot be written, while another may
- * still read it. That thread ends with an exception which is no news, and Java would print it to the standard error.
+ * still read it. That thread ends with a harmless exception, and Java would print it to the standard error.
  */
 final class RatisThreads extends ThreadGroup {
 

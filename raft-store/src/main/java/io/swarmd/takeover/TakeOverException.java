@@ -1,6 +1,6 @@
 package io.swarmd.takeover;
 
-/** Why a swarm cannot be taken over from a directory, and the remedy, in one line. */
+/** A swarm cannot be taken over from a directory. The message gives the reason and the fix in one line. */
 public final class TakeOverException extends RuntimeException {
 
   public TakeOverException(String message) {

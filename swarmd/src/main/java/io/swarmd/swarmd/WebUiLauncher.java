@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The web page, if requested. It starts before the node, so that a port that is in use is reported first. */
+/** Starts the web UI, if it is enabled. It starts before the node, so that a port that is in use is reported first. */
 final class WebUiLauncher implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(WebUiLauncher.class);

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A blob of an image that comes from another node. It can be read while it comes. Its last byte is held back until the digest of
- * the whole was checked, so that nobody gets a complete blob that is wrong.
+ * A blob that is fetched from another node. It can be read while it downloads. Its last byte is held back until the digest is
+ * verified, so that no reader gets a complete but corrupt blob.
  */
 final class BlobFile {
 

@@ -3,7 +3,7 @@ package io.swarmd.images;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** The nodes from which one image can be read, one after the other. Thread-safe. */
+/** The nodes that can serve one image, tried in order. Thread-safe. */
 public interface BlobSources {
 
   /** A node that has the image. */

@@ -12,7 +12,7 @@ import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpParser;
 import org.eclipse.jetty.http.HttpVersion;
 
-/** Reads small HTTP messages of an Engine from a socket that no server or client of a library can own. Not thread-safe. */
+/** Parses an Engine's small HTTP messages from a socket that no HTTP library can own. Not thread-safe. */
 public final class HttpMessages {
 
   private static final int MOST_HEAD_BYTES = 64 << 10;

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A registry that only this machine reaches. Its Engine pulls images of other nodes from it, as it would from any registry. Each
- * image has a login of its own, so that other users of the machine get nothing.
+ * A registry on the loopback interface. The local Engine pulls other nodes' images from it, as from any registry. Each image has
+ * its own credentials, so that other users of the machine cannot pull it.
  */
 public final class LoopbackRegistry implements AutoCloseable {
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The list of an image's blobs. Its digest names the image, so its text is never formatted anew.
+ * An image manifest. Its digest identifies the image, so its text is never reformatted.
  *
  * @param text JSON
  */

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Blobs of images that came from other nodes. They are kept for a while, so that this node can hand them on before its own Engine
- * has unpacked them. Thread-safe.
+ * Caches blobs received from other nodes for a while, so that this node can serve them before its own Engine has unpacked them.
+ * Thread-safe.
  */
 public final class ReceivedBlobs {
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** An image on its way from other nodes to this one. Thread-safe. */
+/** An image that this node is receiving from other nodes. Thread-safe. */
 public final class ReceivedImage {
 
   /** Blobs of images that this node's Engine has already, perhaps under another name. */

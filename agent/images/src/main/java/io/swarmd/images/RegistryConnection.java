@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One connection of an Engine that pulls: HTTP requests without bodies, one after the other. Engines try TLS first, and need a
- * clear answer to that before they go on without.
+ * Serves one connection of a pulling Engine: sequential HTTP requests without bodies. Engines try TLS first, and fall back to
+ * plain HTTP only after a clear answer.
  */
 final class RegistryConnection {
 

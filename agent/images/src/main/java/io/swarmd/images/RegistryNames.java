@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * How registries name images that a node got from other nodes, as {@code NAME@DIGEST}. Its Engine does not know, and would take
- * the images for its own. Thread-safe.
+ * Remembers the registry names ({@code NAME@DIGEST}) of images received from other nodes. The Engine does not know these names,
+ * and would treat the images as locally built. Thread-safe.
  */
 public final class RegistryNames {
 

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 
 /**
- * An image as its Engine saved it into a tar archive, with its blobs by their digests. There are three layouts: that of Engines
- * before 25, that of later ones, and that of the containerd image store, which keeps what a registry or a build gave it.
+ * An image that the Engine exported as a tar archive, with its blobs by digest. There are three layouts: Engines before 25, later
+ * Engines, and the containerd image store, which keeps blobs as a registry or a build produced them.
  */
 public final class SavedImage {
 

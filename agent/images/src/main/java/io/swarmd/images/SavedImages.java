@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Images that the Engine saved for other nodes. Engines give no single layers, so a whole image is saved once, and deleted when
- * nobody has read it for a while. Manifests stay, as they are small and take long to make. Thread-safe.
+ * Caches images that the Engine exported for other nodes. Engines cannot export single layers, so a whole image is saved once and
+ * deleted when it has been unused for a while. Manifests stay, as they are small and slow to compute. Thread-safe.
  */
 public final class SavedImages {
 

@@ -18,7 +18,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.io.input.BoundedInputStream;
 
 /**
- * A tar archive on disk whose files are read where they are.
+ * A tar archive on disk whose entries are read in place.
  *
  * @param entries where each file is, by its name
  */

@@ -1,5 +1,5 @@
 /**
- * Images without a registry: what an Engine saved is read blob by blob, and another Engine pulls it from a registry on its own
- * machine.
+ * Transfers images without a registry: one Engine's export is read blob by blob, and another Engine pulls it from a loopback
+ * registry.
  */
 package io.swarmd.images;

@@ -19,7 +19,7 @@ import java.util.Set;
  * Another node, as this node's daemon has written it to the kernel. Nodes know each other once they share a network or a
  * published port.
  *
- * @param machine where the traffic of tasks is sent to
+ * @param machine the destination of task traffic
  * @param inner an address that answers pings through the ingress network
  * @param mtu of the ingress network
  */

@@ -4,7 +4,7 @@ import io.swarmd.network.tunnel.TunnelSettings;
 import java.util.Optional;
 
 /**
- * The parts that provide names, published ports and outside connections.
+ * The services that provide DNS, published ports and outbound connections.
  *
  * @param names answers DNS queries
  * @param ports publishes ports

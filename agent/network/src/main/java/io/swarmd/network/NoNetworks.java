@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Stands in on nodes without network support. It reports the reason and leaves all tasks to their executor.
+ * The fallback on nodes without network support. It reports the reason and leaves all tasks to their executor.
  *
  * @param reason a message for users
  */

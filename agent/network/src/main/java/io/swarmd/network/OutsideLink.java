@@ -4,7 +4,7 @@ import io.swarmd.model.address.IpAddress;
 import java.util.List;
 
 /**
- * How this node reaches a task from the node's own namespace.
+ * The link by which this node reaches a task from the host namespace.
  *
  * @param gateway the bridge of the task; empty when it has none
  * @param addresses the task's addresses on that bridge, at most one per address family. A container's IPv6 address may

@@ -1,2 +1,2 @@
-/** Carries the traffic of a node's tasks: overlay networks, virtual IPs, names and published ports. */
+/** Provides networking for a node's tasks: overlay networks, virtual IPs, names and published ports. */
 package io.swarmd.network;

@@ -7,7 +7,7 @@ import io.swarmd.identity.certificate.NodeSubject;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Makes certificates with the key of one root. */
+/** Issues certificates with the key of one root CA. */
 @FunctionalInterface
 public interface CertificateIssuer {
 

@@ -15,8 +15,8 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Calls to the controller of a CSI plugin on another node, in the form in which they travel there and back. The one who wants
- * something done uses {@link #call} and {@link #answer}, the node with the driver {@link #make}.
+ * Encodes calls to a CSI controller on another node, and their responses. The caller uses {@link #call} and {@link #answer}; the
+ * node that runs the plugin uses {@link #make}.
  */
 public final class ControllerCalls {
 

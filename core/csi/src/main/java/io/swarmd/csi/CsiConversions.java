@@ -6,7 +6,7 @@ import io.swarmd.api.csi.TopologyRequirement;
 import io.swarmd.api.csi.VolumeCapability;
 import io.swarmd.api.csi.VolumeCapability.AccessMode.Mode;
 
-/** Says in the words of CSI plugins what the swarm's messages say of volumes, and the reverse. Pure functions. */
+/** Converts volumes between swarm messages and CSI messages. Pure functions. */
 public final class CsiConversions {
 
   private CsiConversions() {}

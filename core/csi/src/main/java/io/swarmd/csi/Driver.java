@@ -25,9 +25,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A client of one CSI plugin, which listens on a Unix socket. Before the first call it asks what the driver can do, and again
- * after the driver was restarted. Calls do not block. They fail with a {@link StatusRuntimeException}, whose outcome is unknown
- * after a time-out; every call may be repeated. Thread-safe.
+ * A client of one CSI plugin, which listens on a Unix socket. It queries the plugin's capabilities before the first call, and
+ * again after a restart of the plugin. Calls do not block. They fail with a {@link StatusRuntimeException}; after a timeout the
+ * outcome is unknown. Every call may be retried. Thread-safe.
  */
 public final class Driver implements AutoCloseable {
 

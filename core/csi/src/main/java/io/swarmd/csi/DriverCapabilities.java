@@ -21,10 +21,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What a CSI plugin can do.
+ * The capabilities of a CSI plugin.
  *
  * @param controller empty if its controller runs elsewhere
- * @param node empty if it cannot mount volumes here, as drivers that are only controllers
+ * @param node empty if it cannot mount volumes here, as with controller-only plugins
  */
 public record DriverCapabilities(Optional<Controller> controller, Optional<OnNode> node) {
 

@@ -3,7 +3,7 @@ package io.swarmd.csi;
 import java.nio.file.Path;
 
 /**
- * Where a CSI plugin listens, and where it mounts volumes.
+ * The socket of a CSI plugin, and the directories where it mounts volumes.
  *
  * @param name as users type it
  * @param staging parent of the folders in which volumes are staged

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What follows from a failed call to a CSI plugin. Pure functions. */
+/** Classifies failed calls to a CSI plugin. Pure functions. */
 public final class DriverFailure {
 
   private static final Set<Status.Code> LASTING = Set.of(

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds drivers that are programs or containers of their own: each listens at {@code NAME/csi.sock} in one folder, and mounts
- * volumes beside its socket. A container needs {@code NAME} at the same path, with its mounts shared both ways.
+ * Finds CSI plugins that run as separate programs or containers. Each listens at {@code NAME/csi.sock} in one directory, and
+ * mounts volumes next to its socket. A container needs {@code NAME} at the same path, with shared mount propagation.
  */
 public final class DriverFolder implements DriverSource {
 

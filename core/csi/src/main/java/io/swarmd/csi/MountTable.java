@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What is mounted on this machine. */
+/** Reads this machine's mount table. */
 final class MountTable {
 
   private static final Path TABLE = Path.of("/proc/self/mountinfo");

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The CSI plugins found on this machine. Each has a connection of its own, so that one that hangs does not hold up the
- * others. What a driver said of itself stays valid while it is started again.
+ * The CSI plugins found on this machine. Each has its own connection, so that one that hangs does not block the others. A
+ * plugin's last known capabilities stay valid while it restarts.
  */
 public final class NodeDrivers implements NodeStorage {
 

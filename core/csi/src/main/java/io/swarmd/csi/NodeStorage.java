@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The CSI plugins of a node, as its agent uses them. No method blocks. Every call may be repeated; see {@link DriverFailure}
- * for what follows from a failure.
+ * The CSI plugins of a node, as its agent uses them. No method blocks. Every call may be retried; {@link DriverFailure}
+ * classifies failures.
  */
 public interface NodeStorage extends AutoCloseable {
 

@@ -21,8 +21,8 @@ import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 
 /**
- * Has one driver mount volumes on this node. A volume is first staged, by drivers that do so, and then published in the folder
- * that tasks use. All tasks of the node share that folder.
+ * Mounts volumes on this node through one CSI plugin. A volume is first staged, if the plugin supports that, and then published
+ * in a directory that all tasks of the node share.
  *
  * @param files runs work on files, which may block
  * @param confirmed the ids of the volumes that the driver has mounted since it last started; thread-safe

@@ -1,2 +1,2 @@
-/** CSI plugins: how they are called by the Container Storage Interface, and how those of a node are found. */
+/** Finds a node's CSI plugins and calls them through the Container Storage Interface. */
 package io.swarmd.csi;

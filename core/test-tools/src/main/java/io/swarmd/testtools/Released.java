@@ -6,7 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** What {@code bin/record-release} has recorded of a release. A list holds what the release added to those before it. */
+/** The lists that {@code bin/record-release} recorded for a release. Each holds what the release added to earlier ones. */
 public final class Released {
 
   /** For {@code @MethodSource}: a test runs once for each release. */

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
-/** What a test needs of the machine. */
+/** Checks that the machine has the programs that a test needs. */
 public final class Tools {
 
   /** Stands for being root, among names of programs. */

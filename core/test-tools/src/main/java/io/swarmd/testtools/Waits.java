@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
-/** The limits of waits in tests. They only end a test that fails, so they are far longer than a busy machine needs. */
+/** The timeouts of waits in tests. They only end a test that fails, so they are far longer than a busy machine needs. */
 public final class Waits {
 
   /** How long a test waits for one condition or one answer. */

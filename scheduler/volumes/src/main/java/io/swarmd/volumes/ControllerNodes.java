@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses the node whose controller is called. For most drivers any will do. For those that manage the disks of their own machine
- * only one can: the node that is to have the volume, or one in the volume's place.
+ * Chooses the node whose CSI controller is called. For most plugins any node will do. A plugin that manages only local disks must
+ * be called on the node that is to get the volume, or on one in the volume's topology.
  */
 final class ControllerNodes {
 

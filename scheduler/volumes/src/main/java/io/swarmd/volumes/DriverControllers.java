@@ -6,7 +6,7 @@ import io.swarmd.api.v1.DriverCall;
 import io.swarmd.store.Store;
 import java.util.concurrent.CompletableFuture;
 
-/** The controllers of CSI plugins, which are on nodes. */
+/** Calls the CSI controllers, which run on nodes. */
 @FunctionalInterface
 public interface DriverControllers {
 

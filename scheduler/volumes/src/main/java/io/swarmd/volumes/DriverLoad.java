@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What each driver can do, and how many calls it has to answer. A driver that hangs fills its own queue only. */
+/** Tracks each CSI plugin's capabilities and limits its concurrent calls. A plugin that hangs fills only its own queue. */
 final class DriverLoad {
 
   /** Calls to one driver at the same time. */

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What is written to a volume without asking its driver. Pure functions. */
+/** Computes the changes to a volume that need no CSI call. Pure functions. */
 final class PublishStatusRules {
 
   private PublishStatusRules() {}

@@ -32,7 +32,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * How a step is asked of a driver. Every call may be repeated: a volume of the same name is the same volume for the driver.
+ * The CSI request for a step. Every call may be retried, because plugins identify a volume by its name.
  *
  * @param result reads the answer; throws the driver's failure
  */

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** What a driver has done, or why not. It is written as far as it still matters to the volume by then. */
+/** The result or failure of a CSI call. It is written to the volume only as far as it still applies. */
 sealed interface StepResult {
 
   record Created(VolumeInfo info) implements StepResult {}

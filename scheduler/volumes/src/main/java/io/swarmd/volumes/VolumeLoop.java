@@ -37,11 +37,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Brings cluster volumes where they are needed, and away from where they are not (scheduling sheet, 2.8). The keys are the ids of
- * volumes.
+ * Publishes cluster volumes to the nodes that need them, and unpublishes them from the others (scheduling sheet, 2.8). The keys
+ * are volume ids.
  *
- * <p>A volume has one call under way at a time. Drivers answer outside the loop, which is then woken. A new leader sees in the
- * store which calls to repeat: whatever a call may have done is noted before it is made.
+ * <p>A volume has at most one call in flight. CSI plugins answer outside the loop, and then wake it. Each call is recorded in the
+ * store before it is made, so a new leader knows which calls to retry.
  */
 public final class VolumeLoop extends Reconciler<String> {
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** How far a volume is with its driver: the call under way, the result that is not written yet, and the steps that failed. */
+/** Tracks the CSI calls of one volume: the call in flight, the result that is not written yet, and the failed steps. */
 final class VolumeProgress {
 
   /** Longer than nodes let a driver work. */

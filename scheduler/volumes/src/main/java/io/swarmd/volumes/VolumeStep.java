@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Something that a CSI plugin has to do for a volume. */
+/** One operation that a CSI plugin must perform on a volume. */
 sealed interface VolumeStep {
 
   record Create() implements VolumeStep {}

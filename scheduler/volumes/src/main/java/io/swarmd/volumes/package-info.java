@@ -1,2 +1,2 @@
-/** Has CSI plugins make, attach, detach and delete cluster volumes. Runs on the leader. */
+/** Creates, attaches, detaches and deletes cluster volumes through CSI plugins. Runs on the leader. */
 package io.swarmd.volumes;

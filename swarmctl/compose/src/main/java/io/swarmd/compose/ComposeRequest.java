@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the caller wants to read.
+ * The options for reading a Compose project.
  *
  * @param caller the folder in which the caller is; absolute
  * @param files of {@code -f}, the later ones win; {@code -} is standard input. Without any, the usual names are looked for

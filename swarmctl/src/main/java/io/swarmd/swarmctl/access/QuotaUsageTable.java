@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/** What teams use of their quotas. The lines are comments, so that the output of {@code access show} stays a policy file. */
+/** Prints the quota usage of teams. The lines are comments, so that the output of {@code access show} stays a policy file. */
 final class QuotaUsageTable {
 
   private QuotaUsageTable() {}

@@ -15,7 +15,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code audit}: prints who changed what, the oldest first. */
+/** {@code audit}: prints the audit log, oldest entry first. */
 public final class AuditCommand {
 
   private static final Flag USER = Flag.text("--user", "show only what this user did");

@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
 
-/** Makes and reads the keys of users. The JDK lacks only two small pieces of DER for that, which spares swarmctl a library. */
+/** Generates and reads users' keys. The JDK lacks only two small DER structures for that, so swarmctl needs no library. */
 public final class ClientKeys {
 
   private static final int BIT_STRING = 0x03;

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Chooses between the control socket, where all is allowed, and a Docker API, which knows users (teams sheet, 5.5). */
+/** Chooses between the control socket, which allows all, and a Docker API, which authenticates users (teams sheet, 5.5). */
 public final class Destination {
 
   public static final String USUAL_SOCKET = "/var/run/swarmd.sock";

@@ -20,7 +20,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A context of the docker command line, in that program's files.
+ * A docker CLI context, as stored in docker's files.
  *
  * @param home docker's directory
  * @param host empty if the context does not exist

@@ -34,7 +34,7 @@ import javax.net.ssl.SSLException;
 
 /**
  * Makes gRPC calls through a manager's Docker API, with the user's rights (teams sheet, 5.4). Unary calls are plain requests, and
- * share a connection. Every other call upgrades one of its own.
+ * share a connection. Every other call upgrades its own connection.
  */
 final class GatewayChannel extends Channel {
 

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The installed {@code docker}. It finds its Engine, its logins and its builder by the user's own settings. */
+/** Runs the installed {@code docker}, which finds its Engine, credentials and builder from the user's settings. */
 public final class DockerProgram {
 
   /** What {@code docker} looks at beside its configuration. */

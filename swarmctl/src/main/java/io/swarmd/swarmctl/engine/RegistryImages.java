@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Finds out what registries have under the names of images now. The Engine asks them, the one that {@code docker} would use. */
+/** Resolves image names to their current digests in registries, through the Engine that {@code docker} would use. */
 public final class RegistryImages {
 
   private static final String USUAL_ENGINE = "unix:///var/run/docker.sock";

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The last and next runs of the commands that run in the tasks of services by the clock (orchestration sheet, 21.5). */
+/** Prints the last and next runs of the scheduled commands in services' tasks (orchestration sheet, 21.5). */
 final class ExecJobTable {
 
   private ExecJobTable() {}

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Refuses what a leader of an older release would accept and ignore. Managers of today do that too, but the one that is asked may
- * be an older one.
+ * Rejects what a leader of an older release would accept and ignore. Current managers check this too, but the manager that is
+ * called may be an older one.
  */
 public final class LeaderRelease {
 

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Commands that stop, start, restart, run and promote services as they are. */
+/** Commands that stop, start, restart, run and promote existing services. */
 final class RunCommands {
 
   private static final List<Flag> WAITING = Flag.together(Progress.FLAGS, List.of(Progress.QUIET));

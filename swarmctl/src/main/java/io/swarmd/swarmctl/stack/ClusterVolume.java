@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A volume of a Compose file that moves with the tasks: its attribute {@code x-cluster-spec} says what
- * {@code docker volume create} says by flags.
+ * A cluster volume in a Compose file: its attribute {@code x-cluster-spec} corresponds to the flags of {@code docker volume
+ * create}.
  *
  * @param problems gets what is wrong with the attribute
  */

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Has the installed {@code docker} build the image of a service, so that its own builder finds secrets, keys and caches.
+ * Builds a service's image with the installed {@code docker}, so that its builder finds secrets, keys and caches.
  *
  * @param imageOf the image of another service that this one is built from
  */

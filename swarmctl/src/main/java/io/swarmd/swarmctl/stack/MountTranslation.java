@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The mounts of a service, as {@code docker stack deploy} writes them, and those of its attribute {@code tmpfs}. */
+/** Translates a service's mounts as {@code docker stack deploy} does, and its attribute {@code tmpfs}. */
 record MountTranslation(Project project, Service service, List<Problem> problems) {
 
   private static final int OCTAL = 8;

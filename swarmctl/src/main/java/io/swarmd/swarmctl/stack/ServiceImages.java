@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which image each service gets: the one that its registry has now, or one of this machine's Engine, which is built for it if it
- * has {@code build}. Each is named so that another image has another name, as only then tasks are replaced.
+ * Chooses each service's image: the registry's current one, or a local one, which is built first if the service has
+ * {@code build}. A different image always gets a different name, because only then are tasks replaced.
  */
 final class ServiceImages {
 

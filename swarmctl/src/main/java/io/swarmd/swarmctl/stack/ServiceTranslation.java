@@ -43,8 +43,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The spec of a service, with all in the order and form that {@code docker stack deploy} gives it: then nothing restarts when one
- * of both follows the other. Networks, secrets and configs have their names where the cluster has ids.
+ * Translates a Compose service into exactly the spec that {@code docker stack deploy} writes, so that switching between the two
+ * restarts nothing. Networks, secrets and configs are referred to by name, not yet by id.
  *
  * @param problems gets what a cluster cannot do
  */

@@ -31,7 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The commands for stacks, as {@code docker stack} has them. A stack is known by the label of its objects. */
+/** The commands for stacks, as {@code docker stack} has them. A label on its objects identifies a stack. */
 public final class StackCommands {
 
   static final Flag FILES =

@@ -69,7 +69,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Makes or changes all objects of a stack, after everything that can be checked was. */
+/** Creates or updates all objects of a stack, after all possible checks have passed. */
 final class StackDeployment {
 
   private static final String SECRETS = "secrets";

@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Removes all that a deployment made, but for volumes: they have the users' data. */
+/** Removes a stack's objects, except volumes, which hold users' data. */
 final class StackRemoval {
 
   /** Networks are free once the managers have told the nodes to stop the tasks of removed services. */

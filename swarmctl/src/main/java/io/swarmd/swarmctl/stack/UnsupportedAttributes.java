@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Attributes of services and networks that a cluster cannot do. They are refused, as a service would be another without them. */
+/** Rejects service and network attributes that a cluster does not support, because ignoring them would change the service. */
 final class UnsupportedAttributes {
 
   private static final Set<String> SUPPORTED = Set.of("image", "command", "entrypoint", "environment", "env_file", "user",

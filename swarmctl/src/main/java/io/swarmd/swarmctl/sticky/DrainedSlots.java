@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Says what a drain does to the sticky slots of a node, and follows those that move until their data is elsewhere. */
+/** Reports how a drain affects a node's sticky slots, and follows those that move until their data has moved. */
 public final class DrainedSlots {
 
   public static final Flag DETACH = Flag.toggle("--detach", "-d", "do not wait until the data of sticky slots has moved");

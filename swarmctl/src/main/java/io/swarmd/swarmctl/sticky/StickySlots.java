@@ -26,7 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The table of where slots have their data, and the command that lets a slot go. */
+/** Prints the home node of each sticky slot, and has the command that makes a slot forget it. */
 public final class StickySlots {
 
   private static final Flag FORCE = Flag.toggle("--force", "-f", "do not ask first");

@@ -1,2 +1,2 @@
-/** Shows where sticky slots have their data, and lets them forget it. */
+/** Shows the home nodes of sticky slots, and resets them. */
 package io.swarmd.swarmctl.sticky;

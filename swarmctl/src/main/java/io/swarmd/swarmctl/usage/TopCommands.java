@@ -42,7 +42,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** {@code service top} and {@code node top}: what services, nodes and their tasks use now, the busiest first. */
+/** {@code service top} and {@code node top}: the resource usage of services, nodes and their tasks, busiest first. */
 public final class TopCommands {
 
   private static final long SECONDS = 10;

@@ -6,7 +6,7 @@ import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.Locale;
 
-/** Formats usage figures. A figure that nobody measured is a dash, as 0 would say that the task is idle. Pure. */
+/** Formats resource usage. A value that was not measured is a dash, because 0 would suggest an idle task. Pure. */
 final class UsageFormat {
 
   static final String NONE = "-";

@@ -1,2 +1,2 @@
-/** Shows what services, nodes and tasks use: CPU, memory, network and disk. */
+/** Shows the resource usage of services, nodes and tasks: CPU, memory, network and disk. */
 package io.swarmd.swarmctl.usage;

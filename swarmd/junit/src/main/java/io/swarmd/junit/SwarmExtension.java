@@ -14,8 +14,8 @@ import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * What {@link WithSwarm} works by. Registered by hand it takes any swarm, for the tests of a class where the field is static,
- * else for each test anew:
+ * The JUnit extension behind {@link WithSwarm}. Register it by hand to use any swarm. A static field shares the swarm among the
+ * tests of a class; otherwise each test gets a new one:
  *
  * <pre>{@code
  * @RegisterExtension

@@ -9,6 +9,6 @@
  * }
  * }</pre>
  *
- * <p>What is public in this package is promised: later versions keep it.
+ * <p>The public API of this package is stable: later versions keep it.
  */
 package io.swarmd.junit;

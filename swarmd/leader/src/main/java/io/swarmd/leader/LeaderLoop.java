@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param name the same as that of the control loop, which metrics show
  * @param environment where it gets its thread
- * @param control makes it anew for each term
+ * @param control creates it for each term
  * @param since the release that all managers need before it runs; for loops that write new fields, or act on labels, unasked
  */
 public record LeaderLoop(String name, Environment environment, Supplier<? extends ControlLoop> control, Release since) {

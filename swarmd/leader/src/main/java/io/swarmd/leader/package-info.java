@@ -1,2 +1,2 @@
-/** What a manager runs while it leads. */
+/** The control loops that a manager runs while it leads. */
 package io.swarmd.leader;

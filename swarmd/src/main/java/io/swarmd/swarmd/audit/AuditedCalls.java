@@ -33,8 +33,8 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * Reports the calls of users that are refused, and connections into tasks, at the manager where they arrive. It must come before
- * all that refuses or forwards. It also names the method for the author of a change.
+ * Audits users' rejected calls, and connections to tasks, on the manager that receives them. It must run before any interceptor
+ * that rejects or forwards. It also records the method name for the author of a change.
  */
 public final class AuditedCalls implements ServerInterceptor {
 

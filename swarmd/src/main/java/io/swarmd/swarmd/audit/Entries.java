@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Makes the lines of a committed transaction from it alone, so that all managers make the same (teams sheet, 8.2). Pure. */
+/** Builds audit entries from a committed transaction alone, so that all managers get the same (teams sheet, 8.2). Pure. */
 final class Entries {
 
   /** More changed fields of one object are counted. */

@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Puts refusals, logins and connections into the replicated log, on the leader. Each action has ten entries a second, and the
- * rest is counted (teams sheet, 8.3).
+ * Puts rejections, logins and connections into the replicated log, on the leader. Each action is limited to ten entries a second;
+ * the rest is only counted (teams sheet, 8.3).
  */
 public final class ReportService extends AuditReportsGrpc.AuditReportsImplBase {
 

@@ -1,2 +1,2 @@
-/** {@code swarmd check}: what a machine lacks as a node, and what will get in the way. */
+/** {@code swarmd check}: finds what a machine lacks to be a node, and what would interfere. */
 package io.swarmd.swarmd.check;

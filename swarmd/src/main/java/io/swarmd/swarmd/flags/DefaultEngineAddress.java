@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Where container engines listen if nobody changed that. */
+/** The default addresses of container engines. */
 final class DefaultEngineAddress {
 
   static final String DOCKER = "unix:///var/run/docker.sock";

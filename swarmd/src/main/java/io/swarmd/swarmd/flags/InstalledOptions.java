@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** How a command finds the flags of this machine's daemon. */
+/** Finds the flags of this machine's daemon, for other commands. */
 public final class InstalledOptions {
 
   private static final Path INSTALLED = Path.of("/etc/swarmd/swarmd.conf");

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Lets the certificates of logins through the handshake of the Docker API, which proves only that the client has the key. The
- * leader checks them for each request: its CA changes while connections last, and a refused user should read why.
+ * Accepts login certificates in the Docker API's TLS handshake, which proves only that the client has the key. The leader
+ * verifies them for each request: its CA may change during a connection, and a rejected user should see the reason.
  */
 final class LoginTrust implements X509TrustManager {
 

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
-/** Flags for the live web page: its address, and who may open it. Certificates use the same flags as for docker clients. */
+/** Flags for the web UI: its address, and who may open it. Certificates use the same flags as for docker clients. */
 public final class WebOptions {
 
   private static final Logger log = LoggerFactory.getLogger(WebOptions.class);

@@ -1,2 +1,2 @@
-/** The process's use of memory and CPU time beyond its own work. */
+/** Tunes the JVM's own use of memory and CPU time. */
 package io.swarmd.swarmd.machine;

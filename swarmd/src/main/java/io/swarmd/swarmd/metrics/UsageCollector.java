@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * What the node's tasks use, read at each scrape. Names and labels are cAdvisor's, so that its dashboards work (dispatch sheet,
- * 14.1).
+ * Exports the resource usage of the node's tasks as metrics, read at each scrape. Names and labels are cAdvisor's, so that its
+ * dashboards work (dispatch sheet, 14.1).
  *
  * @param limit how long a scrape waits for the agent; after that it has all other metrics
  * @param directory the node's state directory

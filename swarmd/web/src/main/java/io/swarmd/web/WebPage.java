@@ -37,7 +37,7 @@ import java.util.zip.CRC32C;
 import java.util.zip.GZIPOutputStream;
 import org.eclipse.jetty.server.Handler;
 
-/** The HTTP server of the live web page. A manager runs it. */
+/** The HTTP server of the web UI. A manager runs it. */
 public final class WebPage implements AutoCloseable {
 
   private static final Limits LIMITS = new Limits(400, Duration.ofMinutes(1), Duration.ofMinutes(2));

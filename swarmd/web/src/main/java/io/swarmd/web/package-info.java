@@ -1,2 +1,2 @@
-/** The live web page of a swarm. It uses the services of a manager through a gRPC channel, as any client does. */
+/** The web UI of a swarm. It uses the services of a manager through a gRPC channel, as any client does. */
 package io.swarmd.web;

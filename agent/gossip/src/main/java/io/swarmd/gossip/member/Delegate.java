@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.swarmd.gossip.wire.Address;
 import java.util.Optional;
 
-/** The layer above the membership protocol. Its messages travel with those of the protocol. */
+/** The callbacks of the layer above the membership protocol. Its messages travel with those of the protocol. */
 public interface Delegate {
 
   /** A member has joined, or is back. */

@@ -23,7 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Puts the parts of a gossip member together and owns its event loop. */
+/** Assembles a gossip member and owns its event loop. */
 public final class GossipMember implements Gossip {
 
   private static final Duration LEAVING = Duration.ofMillis(500);

@@ -1,2 +1,2 @@
-/** The sockets of a member, and {@link io.swarmd.gossip.net.GossipMember}, which puts its parts together. */
+/** The sockets of a member, and {@link io.swarmd.gossip.net.GossipMember}, which assembles it. */
 package io.swarmd.gossip.net;

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The networks that each member takes part in. */
+/** Tracks which networks each member has joined. */
 final class Attachments {
 
   /** Longer than for deleted rows, so that no such row comes back with its owner. */

@@ -6,7 +6,7 @@ import io.swarmd.gossip.wire.proto.NetworkEvent;
 import java.util.Set;
 
 /**
- * What a member knows about the networks.
+ * A member's view of the networks.
  *
  * @param me its name
  * @param networkClock for joins and leaves

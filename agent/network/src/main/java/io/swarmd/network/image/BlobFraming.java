@@ -8,8 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /**
- * The form in which a blob of an image travels between two nodes: blocks, each after its length, and an empty one at the end.
- * So a blob that broke off never looks whole.
+ * Frames a blob between two nodes as length-prefixed blocks that end with an empty one. So a truncated blob never looks complete.
  */
 final class BlobFraming {
 

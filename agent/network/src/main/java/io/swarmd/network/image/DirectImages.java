@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes images between this node and others that it reaches. Both sides show their certificates. A node serves only those that
- * the leader named to it, and to each only the image that it named. Thread-safe.
+ * Transfers images directly between this node and reachable ones. Both sides authenticate by certificate. A node serves only the
+ * peers that the leader has permitted, and each only the permitted image. Thread-safe.
  */
 public final class DirectImages {
 

@@ -20,10 +20,7 @@ import jdk.net.ExtendedSocketOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Reads images from the nodes that have them. What does not come directly comes through a manager, also the rest of a blob that
- * broke off.
- */
+/** Reads images from the nodes that have them. If a direct read fails, a manager relays the blob, or the rest of it. */
 final class DirectReader implements ClusterImages {
 
   private static final Logger log = LoggerFactory.getLogger(DirectReader.class);

@@ -3,7 +3,7 @@ package io.swarmd.network.image;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Keeps a number of entries, those that were used last. Not thread-safe. */
+/** A map of limited size that evicts the least recently used entry. Not thread-safe. */
 public final class LruCache<K, V> extends LinkedHashMap<K, V> {
 
   private static final long serialVersionUID = 1;

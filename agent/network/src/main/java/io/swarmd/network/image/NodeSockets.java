@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 
-/** Opens sockets between nodes that neither tasks nor other programs reach. Thread-safe. */
+/** Opens node-to-node sockets that tasks and other programs cannot reach. Thread-safe. */
 public interface NodeSockets {
 
   /**

@@ -1,2 +1,2 @@
-/** Images that go from node to node without a manager in between. */
+/** Transfers images directly between nodes, without a manager. */
 package io.swarmd.network.image;

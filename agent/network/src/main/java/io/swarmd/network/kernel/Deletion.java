@@ -1,6 +1,6 @@
 package io.swarmd.network.kernel;
 
-/** A report of the kernel that something of swarmd was deleted or switched off, by any program. */
+/** A kernel notification that some program deleted or disabled one of swarmd's objects. */
 public sealed interface Deletion {
 
   /** An interface was deleted, set down or taken from its bridge, or it lost an address or a route. */

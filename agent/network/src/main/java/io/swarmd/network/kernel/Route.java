@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param table {@link #MAIN} or one of swarmd's own tables
  * @param destination has the prefix length zero for a default route
  * @param via the gateway; empty when the destination is reached directly
- * @param mtu of the way to the destination; zero for that of the interface
+ * @param mtu of the path to the destination; zero for that of the interface
  */
 public record Route(int table, Subnet destination, Optional<IpAddress> via, String link, int mtu) implements KernelObject {
 

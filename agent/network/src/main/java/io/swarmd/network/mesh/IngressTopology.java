@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The surroundings of a node's published ports. When it changes, common rules and routes must change too, not only the rules of
- * single ports.
+ * The network topology around a node's published ports. When it changes, common rules and routes must change too, not only the
+ * rules of single ports.
  *
  * @param self this node in the ingress network
  * @param peers the other nodes there

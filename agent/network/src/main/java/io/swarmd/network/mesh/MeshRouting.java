@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node needs besides packet rules to forward traffic of published ports: routes for the answers, kernel settings, bridge
- * ports in hairpin mode, and rules that no firewall drops the traffic. It reads the node's whole network state, so it
- * runs only at the start, when {@link IngressTopology} changes, and for comparisons.
+ * Sets up what published ports need besides packet rules: return routes, kernel settings, bridge ports in hairpin mode, and
+ * firewall exceptions. It reads the node's whole network state, so it runs only at the start, when {@link IngressTopology}
+ * changes, and for comparisons.
  */
 final class MeshRouting {
 

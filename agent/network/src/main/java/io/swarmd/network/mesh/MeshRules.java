@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The packet rules that all published ports of a node share, for one address family: where packets enter, and how answers find
- * their way back.
+ * The packet rules that all published ports of a node share, for one address family: where packets enter, and how replies are
+ * routed back.
  *
  * @param gateways the bridges that lead to this node's tasks
  * @param peers the other nodes

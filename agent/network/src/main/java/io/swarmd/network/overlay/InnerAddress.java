@@ -7,9 +7,8 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * Where swarmd itself reaches other nodes: on the bridge of the ingress network, in the network's own namespace. Neither tasks
- * nor programs of the machine get there. Everyone can compute the address from that of the node's interface in the ingress
- * network.
+ * The address at which swarmd itself reaches a node: on the ingress bridge, inside that network's namespace. Tasks and host
+ * programs cannot reach it. It is derived from the address of the node's interface in the ingress network.
  *
  * @param mac differs from that of the interface, which leads out of the namespace
  */

@@ -4,10 +4,10 @@ import io.swarmd.network.kernel.NetworkNamespace;
 import java.util.Optional;
 
 /**
- * How the traffic of a network leaves this node.
+ * The uplinks through which a network's traffic leaves this node.
  *
- * @param usual the way to other nodes
- * @param tunnel the way to nodes of other sites; empty if it is the usual one, or if there is none
+ * @param usual the uplink to other nodes
+ * @param tunnel the uplink to nodes of other sites; empty if it is the usual one, or if there is none
  */
 public record Uplinks(Uplink usual, Optional<Uplink> tunnel) {
 

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 
 /**
  * Tests networks from inside a task of this node. It accepts only addresses of the network itself as targets, so that nobody can
- * use a node to look at other machines. Thread-safe.
+ * use a node to scan other machines. Thread-safe.
  */
 public final class NetworkProber {
 

@@ -3,8 +3,8 @@ package io.swarmd.network.probe;
 import io.swarmd.api.v1.ProbeAnswer;
 
 /**
- * What is known about the path to one target, which decides what to send next: a small packet until one is answered, then one of
- * the largest size.
+ * The state of the probe of one target, which decides what to send next: a small packet until one is answered, then one of the
+ * largest size.
  *
  * @param tries how many packets of the current size were sent
  * @param byTcp whether the target refused a TCP connection

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** ICMP echo requests of a chosen size that no router may split. Needs root. */
+/** Sends ICMP echo requests of a given size that must not be fragmented. Needs root. */
 public final class Ping {
 
   private static final int AF_INET = 2;

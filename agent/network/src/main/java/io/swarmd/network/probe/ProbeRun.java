@@ -31,7 +31,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One test of the paths from a namespace to several targets. It sends datagrams to ports where nobody listens, which any kernel
+ * Probes the paths from one namespace to several targets. It sends datagrams to ports where nobody listens, which any kernel
  * answers with "port unreachable". The calling thread serves all sockets.
  */
 final class ProbeRun implements AutoCloseable {

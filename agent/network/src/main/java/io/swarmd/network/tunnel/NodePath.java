@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How two nodes reach each other through their tunnels. Both compute it from the same data, and so agree: WireGuard drops packets
- * that take another way back. Pure.
+ * The path between the tunnels of two nodes. Both compute it from the same data, and so agree: WireGuard drops packets that
+ * return by another path. Pure.
  */
 public sealed interface NodePath {
 

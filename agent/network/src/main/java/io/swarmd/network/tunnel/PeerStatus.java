@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A peer as the interface has it.
+ * The state of a peer, as the interface reports it.
  *
  * @param settings the current settings; the endpoint is the last one that the peer sent from, if it sent anything
  * @param lastHandshake when the two last agreed on keys; empty if they never did

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds nodes that this one cannot reach directly. WireGuard answers all data within 10 s, even if the receiver has nothing to
- * say, so a longer silence means that packets do not arrive. A node that answers again is on probation for a while, and longer
- * each time it falls silent again: both ends take another way whenever this changes.
+ * Detects nodes that this one cannot reach directly. WireGuard acknowledges all data within 10 s, so a longer silence means that
+ * packets are lost. A node that answers again is on probation for a while, which grows each time it falls silent: every change
+ * makes both ends switch paths.
  */
 final class ReachabilityDetector {
 

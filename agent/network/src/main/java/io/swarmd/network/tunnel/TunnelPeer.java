@@ -9,7 +9,7 @@ import java.util.Set;
  * The settings of a peer.
  *
  * @param endpoint where it is reached; empty if it opens the connection itself. An endpoint that the interface learned stays then
- * @param keepAlive whether to send a packet every 25 s, so that routers keep the way back open
+ * @param keepAlive whether to send a packet every 25 s, so that routers keep the return path open
  * @param addresses the only addresses that packets from it may have, and for which packets are sent to it
  */
 public record TunnelPeer(PublicKey key, Optional<InetSocketAddress> endpoint, boolean keepAlive, Set<IpAddress> addresses) {

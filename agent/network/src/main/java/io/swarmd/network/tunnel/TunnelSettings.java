@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What a node needs for a tunnel.
+ * The settings of a node's tunnel.
  *
  * @param wireGuard empty on a node without a tunnel
  * @param missing why it has none, as a message for users
  * @param port the UDP port on which it receives
- * @param outside ADDRESS:PORT where nodes of other sites reach this one; empty if nobody said so. Must not block
+ * @param outside ADDRESS:PORT where nodes of other sites reach this one; empty if it is not configured. Must not block
  * @param lastReport the file that keeps the last report for the next start of the daemon
  */
 public record TunnelSettings(Optional<WireGuard> wireGuard, String missing, int port, Supplier<String> outside, Path lastReport) {

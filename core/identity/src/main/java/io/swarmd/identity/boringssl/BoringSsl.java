@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.conscrypt.Conscrypt;
 
-/** Whether this process uses BoringSSL. */
+/** Switches this process to BoringSSL, if the machine supports it. */
 public final class BoringSsl {
 
   private static volatile Optional<Provider> tls = Optional.empty();

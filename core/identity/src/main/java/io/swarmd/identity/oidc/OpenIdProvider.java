@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A provider with its endpoints and keys, which are fetched when needed (teams sheet, 5.1). Methods block, and throw statuses.
- * Thread-safe.
+ * An OpenID Connect provider, whose endpoints and keys are fetched on demand (teams sheet, 5.1). Methods block, and throw
+ * statuses. Thread-safe.
  */
 public final class OpenIdProvider {
 

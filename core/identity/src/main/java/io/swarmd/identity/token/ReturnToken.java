@@ -17,8 +17,8 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * What a worker sends in place of a join token when its certificate has expired: the certificate, and a signature with its key on
- * the request for the next one. An eavesdropper cannot use it, because the request contains a new key of the node.
+ * The proof that a worker with an expired certificate sends instead of a join token: the certificate, and a signature with its
+ * key on the request for the next one. An eavesdropper cannot use it, because the request contains a new key of the node.
  */
 public final class ReturnToken {
 

@@ -18,9 +18,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The author of a transaction, or an event, on its way through the log. The transaction creates an extension
- * that holds the note and deletes it again. So the note needs no entry format of its own, is in no state and conflicts with
- * nothing. No control loop follows extensions.
+ * The author of a transaction, or an event, as the log carries it. The transaction creates an extension that holds the note and
+ * deletes it again. So the note needs no entry format of its own, is in no state and conflicts with nothing. No control loop
+ * follows extensions.
  *
  * @param at the time of the transaction, by the leader's clock
  */

@@ -12,7 +12,7 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * The store's objects for the rules of members.
+ * Looks up stored objects for the checks of team members' specs.
  *
  * @param view the whole store, not what a caller sees of it
  */

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Whose the tasks of a state are, where they may run, and what they use of quotas (teams sheet, section 7). Pure. */
+/** Finds the team that owns a task, the nodes that it may run on, and the quota usage of teams (teams sheet, section 7). Pure. */
 public final class Teams {
 
   /** Only saves parsing: answers depend on the state alone. */

@@ -35,7 +35,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A state as one caller sees it (teams sheet, 2.2): hidden objects are not there, and those of others come without their
+ * A view of the store for one caller (teams sheet, 2.2): hidden objects are absent, and other teams' objects come without their
  * contents. Immutable if the state is.
  */
 public final class VisibleObjects implements StoreView {

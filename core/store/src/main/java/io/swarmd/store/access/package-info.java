@@ -1,2 +1,2 @@
-/** The access policy as the store has it. */
+/** Reads and applies the stored access policy. */
 package io.swarmd.store.access;

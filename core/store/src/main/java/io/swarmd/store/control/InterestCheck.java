@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Holds a control loop to its {@link Interest}: one that reads or writes a kind it did not name would not be woken when
- * that changes. Only where assertions are on, as in tests; otherwise everything passes untouched.
+ * Enforces a control loop's {@link Interest}: a loop that reads or writes an undeclared kind would not be woken when that kind
+ * changes. It checks only when assertions are on, as in tests.
  *
  * @param loop for the message
  */

@@ -4,8 +4,8 @@ import io.swarmd.store.ChangeSet;
 import io.swarmd.store.StoreView;
 
 /**
- * Sees all that a store applies from its start on, before any reader does. Unlike a watcher it runs on the log's thread, so it
- * must only hand things over.
+ * Receives every change that a store applies since its start, before any reader does. Unlike a watcher it runs on the log's
+ * thread, so it must only hand the work to another thread.
  */
 public interface CommitListener {
 

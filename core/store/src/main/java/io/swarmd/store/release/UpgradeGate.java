@@ -21,12 +21,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lets a write pass only if all managers understand it, and a node become a manager only if it understands all that was written
+ * Allows a write only if all managers understand it, and lets a node become a manager only if it understands all that was written
  * (docs/internals/store.md, "Managers of several releases"). Every transaction calls {@link #check} for each object.
  *
  * <p>A new manager reads the log, which may hold what the state no longer has. So the first write that needs a later release is
- * recorded in the state, for good. Managers that are older than this record hold nothing back: they cannot follow anyway, and a
- * node that was refused as a manager must not stop what already works.
+ * recorded in the state, permanently. Managers that are older than this record block no write: they cannot follow anyway, and a
+ * node that was rejected as a manager must not stop what already works.
  */
 public final class UpgradeGate {
 

@@ -1,2 +1,2 @@
-/** Keeps from the log what some manager of an older release does not understand. */
+/** Blocks writes that a manager of an older release would not understand. */
 package io.swarmd.store.release;

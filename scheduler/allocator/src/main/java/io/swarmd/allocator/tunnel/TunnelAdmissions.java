@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * Admits the WireGuard keys that nodes report, and allocates each node an address within the tunnels. Other nodes accept a node's
- * packets only with both. A key that another node already has is refused, and the node then creates a new one.
+ * packets only with both. A key that another node already has is rejected, and the node then creates a new one.
  *
  * <p>The keys of this reconciler are node ids.
  */

@@ -35,8 +35,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Follows up changes of the data of secrets and configs (orchestration sheet, section 19). A change leaves a former object. This
- * loop replaces it in services and volumes, and deletes it once nothing needs it.
+ * Rotates secrets and configs whose data has changed (orchestration sheet, section 19). A change leaves the old version as an
+ * object. This loop replaces it in services and volumes, and deletes it once nothing uses it.
  */
 public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRotation.Key> {
 

@@ -1,2 +1,2 @@
-/** Secrets and configs whose data was changed (orchestration sheet, section 19). */
+/** Rotates secrets and configs whose data has changed (orchestration sheet, section 19). */
 package io.swarmd.orchestrator.dependency;

@@ -10,8 +10,8 @@ import io.swarmd.store.Table;
 import java.time.Instant;
 
 /**
- * Ends a task in place of its agent. No other loop writes such an observed state. The desired state stays, so that the task is
- * replaced.
+ * Rejects a task on behalf of its agent. No other loop writes such an observed state. The desired state stays, so that the task
+ * is replaced.
  */
 public final class Rejection {
 

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Compares the errors of the tasks on trial with those of the others (orchestration sheet, 23.4.4). Only what counters rise by
- * between two readings counts, and only if both groups have reported: the others have counted since long before.
+ * Compares the error rate of the new version's tasks with that of the others (orchestration sheet, 23.4.4). Only the increase
+ * between two readings counts, and only if both groups have reported: the old tasks' counters started long before.
  */
 final class ErrorRate {
 

@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The slots that are to run the version on trial, and how many of them do. Pure.
+ * The slots that should run a rollout's new version, and how many of them do. Pure.
  *
  * @param trial with the canaries that it should have
  * @param all how many slots get traffic

@@ -32,10 +32,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Leads the trials of new versions (orchestration sheet, 23.4): chooses canaries, writes the update status, promotes by time,
- * rolls back after a failure, and ends old sets. The orchestrator makes the tasks. The keys are ids of services.
+ * Drives canary and blue-green rollouts (orchestration sheet, 23.4): chooses canaries, writes the update status, promotes after a
+ * delay, rolls back after a failure, and removes old task sets. The orchestrator creates the tasks. The keys are service ids.
  *
- * <p>Waiting times are kept in memory alone. Loops start again when the clock is set, so that never shortens one.
+ * <p>Delays are tracked in memory only. Loops restart when the clock is set, so a clock change never shortens a delay.
  */
 public final class Rollouts extends Reconciler<String> {
 

@@ -26,7 +26,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Applies the plans for all services to each group of slots that has its own version (orchestration sheet, 23.2). Pure. */
+/** Applies the usual service plans to each group of slots that has its own version (orchestration sheet, 23.2). Pure. */
 public final class TaskSetPlans {
 
   /** The plan for these tasks, if they were all of a service. */

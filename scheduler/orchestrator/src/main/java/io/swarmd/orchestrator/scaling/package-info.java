@@ -1,2 +1,2 @@
-/** Changes the number of tasks of services by their load. */
+/** Scales services by their load. */
 package io.swarmd.orchestrator.scaling;

@@ -13,13 +13,13 @@ import java.time.ZoneOffset;
 import java.util.Optional;
 
 /**
- * What the schedule of a service asks for at a moment. Pure.
+ * Decides what a service's schedule requires now. Pure.
  *
  * <p>A run and the record of its planned time are one change of one object. So a leader that was replaced, or one that repeats a
  * write, cannot run a time twice.
  *
  * @param service as it should be stored
- * @param next when to look again
+ * @param next when to reconcile again
  */
 record SchedulePlan(Service service, Optional<Instant> next) {
 

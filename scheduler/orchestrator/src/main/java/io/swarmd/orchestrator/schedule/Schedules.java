@@ -18,8 +18,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Starts services at the times of their schedules, and says in their update status when they run next or that they are stopped.
- * The orchestrator makes the tasks. The keys are ids of services.
+ * Starts services on their schedules, and writes to their update status when they run next or that they are stopped. The
+ * orchestrator creates the tasks. The keys are service ids.
  */
 public final class Schedules extends Reconciler<String> {
 

@@ -4,7 +4,7 @@ import io.swarmd.api.v1.CommandEnd;
 import io.swarmd.api.v1.TaskCommand;
 import java.util.concurrent.CompletableFuture;
 
-/** Runs commands in tasks, which are on nodes. */
+/** Runs commands in tasks on their nodes. */
 @FunctionalInterface
 public interface TaskCommands {
 

@@ -9,8 +9,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Tracks a program such as swarm-cronjob, whose labels managers follow unless the program itself runs as a service. Only {@link
- * #isChangedBy} may be called from another thread than the loop's.
+ * Detects a program such as swarm-cronjob: managers act on its labels unless it runs as a service itself. Only
+ * {@link #isChangedBy} may be called from another thread than the loop's.
  */
 public final class ThirdPartyController {
 

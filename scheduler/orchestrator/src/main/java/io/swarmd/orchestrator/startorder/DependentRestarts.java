@@ -18,7 +18,7 @@ import io.swarmd.store.Unit;
 import java.time.Instant;
 import java.util.List;
 
-/** Restarts services that ask for it when one that they depend on was updated (orchestration sheet, 20.4). Pure. */
+/** Restarts a service after one of its dependencies was updated, if its label requests that (orchestration sheet, 20.4). Pure. */
 public final class DependentRestarts {
 
   private DependentRestarts() {}

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Whether the services that another one depends on are ready (orchestration sheet, 20.2). Pure. */
+/** Decides whether a service's dependencies are ready (orchestration sheet, 20.2). Pure. */
 public final class Readiness {
 
   private static final int LONGEST_REASON = 200;

@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Lets services start once those that they depend on are ready, and writes into their tasks what they wait for (orchestration
- * sheet, section 20). The orchestrator holds the tasks back as long as the service is marked. The keys are ids of services.
+ * Lets a service start once its dependencies are ready, and writes to its tasks what they wait for (orchestration sheet, section
+ * 20). The orchestrator holds the tasks back while the service is marked. The keys are service ids.
  */
 public final class StartGate extends Reconciler<String> {
 

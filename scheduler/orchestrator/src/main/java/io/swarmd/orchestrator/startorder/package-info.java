@@ -1,2 +1,2 @@
-/** Services that start after others (orchestration sheet, section 20). */
+/** Starts services after their dependencies (orchestration sheet, section 20). */
 package io.swarmd.orchestrator.startorder;

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Which slots a sticky service has. Their numbers stand for data, so they do not depend on how tasks are doing. Pure. */
+/** Decides which slots a sticky service has. A slot number identifies data, so it does not depend on task states. Pure. */
 public final class StickyPlan {
 
   private StickyPlan() {}

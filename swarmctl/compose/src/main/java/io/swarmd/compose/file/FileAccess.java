@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** The files of the user, or of a test. */
+/** Reads files from disk, or from a test's fixtures. */
 public interface FileAccess {
 
   /** Stands for what is piped into the program. */

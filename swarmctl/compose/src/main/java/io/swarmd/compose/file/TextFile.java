@@ -11,7 +11,7 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 
-/** Text files as people save them: with or without a byte-order mark, in UTF-8, UTF-16 or UTF-32, with any line ends. */
+/** Decodes text files in UTF-8, UTF-16 or UTF-32, with or without a byte-order mark, and with any line endings. */
 public final class TextFile {
 
   private static final Charset UTF_32LE = StandardCharsets.UTF_32LE;

@@ -1,2 +1,2 @@
-/** Where files come from, and what is in them as text. */
+/** Reads and decodes files. */
 package io.swarmd.compose.file;

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
 
-/** What was probably meant by an attribute that Compose does not know. */
+/** Suggests a correction for an unknown attribute. */
 final class AttributeHints {
 
   private static final Map<String, String> FORMER = Map.of("net", "network_mode", "log_driver", "driver below logging",

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Names of hosts with their addresses: {@code name=address} or {@code name:address} in a list, or a map. */
+/** Host names with their addresses: {@code name=address} or {@code name:address} in a list, or a map. */
 final class HostsSchema extends Schema {
 
   private static final String EXAMPLE = ": write it as \"name=10.0.0.1\"";

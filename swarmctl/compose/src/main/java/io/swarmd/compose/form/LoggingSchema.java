@@ -3,7 +3,7 @@ package io.swarmd.compose.form;
 import io.swarmd.compose.problem.Attribute;
 import io.swarmd.compose.yaml.Value;
 
-/** Where logs go. Options are those of a driver, so another driver in a later file drops them. */
+/** The attribute {@code logging}. Options belong to a driver, so a later file with another driver drops them. */
 final class LoggingSchema extends Schema {
 
   private static final Schema OBJECT = new ObjectSchema().with("driver", ScalarSchema.TEXT)

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** A map whose names the user chooses. Later files add to it name by name. An empty one is dropped. */
+/** A map with user-defined keys. Later files add to it key by key. An empty one is dropped. */
 final class MapSchema extends Schema {
 
   private static final Pattern KEY = Pattern.compile("[a-zA-Z0-9._-]+");

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 
-/** What is mounted into containers: {@code [SOURCE:]TARGET[:OPTIONS]}, or an object. */
+/** A mount: {@code [SOURCE:]TARGET[:OPTIONS]}, or an object. */
 final class MountSchema {
 
   private static final List<String> PROPAGATIONS = List.of("rprivate", "private", "rshared", "shared", "rslave", "slave");

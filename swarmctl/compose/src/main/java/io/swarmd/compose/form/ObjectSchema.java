@@ -13,7 +13,7 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 
-/** A map with attributes that have a meaning. Those that begin with {@code x-} are the user's own, and stay as they are. */
+/** A map with known attributes. Those that begin with {@code x-} are extensions, and are kept unchanged. */
 final class ObjectSchema extends Schema {
 
   /** Adds defaults, or reports attributes that do not fit together. */

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** A single value. Numbers and booleans may be text, as variables are. */
+/** A single value. Numbers and booleans may be strings, because variables expand to strings. */
 final class ScalarSchema extends Schema {
 
   /** @see IllegalArgumentException for what is wrong, as a sentence that the attribute begins */

@@ -1,2 +1,2 @@
-/** The attributes of the Compose Specification: what they take, how they are written in full, and how they merge. */
+/** The schema of the Compose Specification: each attribute's values, long form and merge rule. */
 package io.swarmd.compose.form;

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Finds what does not fit together: names that nothing has, circles, and attributes that contradict each other. */
+/** Checks a project for undefined references, cycles and conflicting attributes. */
 final class Consistency {
 
   /** Attributes of a service that say the same as one below deploy. */

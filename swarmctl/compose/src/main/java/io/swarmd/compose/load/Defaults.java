@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 
-/** What a project has without saying so: a network for all, names of its objects, and services that others refer to. */
+/** Adds a project's implicit parts: the default network, object names, and dependencies between services. */
 final class Defaults {
 
   private static final String DEFAULT_NETWORK = "default";

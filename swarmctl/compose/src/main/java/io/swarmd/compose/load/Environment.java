@@ -14,7 +14,7 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** Brings variables and labels from files into a service, and values of the caller to names that have none. */
+/** Loads a service's env and label files, and fills variables without a value from the caller's environment. */
 final class Environment {
 
   private final Sources sources;

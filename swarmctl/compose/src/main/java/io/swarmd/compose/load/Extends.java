@@ -20,7 +20,7 @@ import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Puts into services what they extend, from the same file or from others. */
+/** Resolves {@code extends}, within one file or across files. */
 final class Extends {
 
   private record Link(Path file, String service) {}

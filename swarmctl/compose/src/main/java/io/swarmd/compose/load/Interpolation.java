@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 
-/** Puts variables into the texts of a document. Names of attributes stay as they are. */
+/** Substitutes variables in the values of a document. Keys are not changed. */
 final class Interpolation {
 
   /** What a value counts without its text. */

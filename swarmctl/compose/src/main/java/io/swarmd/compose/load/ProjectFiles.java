@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Which files make a project, and which variables they see.
+ * The files of a project, and the variables that they see.
  *
  * @param directory where relative paths begin
  */

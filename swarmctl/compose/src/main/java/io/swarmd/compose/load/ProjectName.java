@@ -6,7 +6,7 @@ import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.problem.Report;
 import java.util.Locale;
 
-/** The name of a project, which its objects begin with. */
+/** Determines the project name, which prefixes the names of its objects. */
 final class ProjectName {
 
   private ProjectName() {}

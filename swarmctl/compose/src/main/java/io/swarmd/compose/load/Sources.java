@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** Reads files, and knows which variables count in each. */
+/** Reads files, and tracks which variables apply to each. */
 public final class Sources {
 
   private final FileAccess files;

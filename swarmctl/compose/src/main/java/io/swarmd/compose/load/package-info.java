@@ -1,2 +1,2 @@
-/** From files to one project in long form: include, extends, merging, variables, profiles and checks. */
+/** Loads files into one project in long form: include, extends, merging, variables, profiles and checks. */
 package io.swarmd.compose.load;

@@ -1,6 +1,6 @@
 package io.swarmd.compose.problem;
 
-/** The attribute that is looked at, and who hears what is wrong with it. */
+/** The attribute being checked, with the report that collects its problems. */
 public final class Attribute {
 
   private final Attribute parent;

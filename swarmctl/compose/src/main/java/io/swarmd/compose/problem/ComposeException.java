@@ -3,7 +3,7 @@ package io.swarmd.compose.problem;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Files that cannot be used. The message has a line for each problem. */
+/** The Compose files are invalid. The message has a line for each problem. */
 public final class ComposeException extends RuntimeException {
 
   private static final long serialVersionUID = 1;

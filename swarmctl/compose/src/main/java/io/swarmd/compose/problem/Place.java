@@ -1,7 +1,7 @@
 package io.swarmd.compose.problem;
 
 /**
- * Where something stands in the user's files.
+ * A position in a Compose file.
  *
  * @param file as messages name it
  * @param line from 1 on; 0 stands for the whole file

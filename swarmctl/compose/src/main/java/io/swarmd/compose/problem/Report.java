@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 
-/** Gathers what is wrong, so that users see all of it at once. */
+/** Collects problems, so that users see all of them at once. */
 public final class Report {
 
   private static final long MOST_MEBIBYTES = 64;

@@ -1,2 +1,2 @@
-/** What is wrong with a file, and where. */
+/** Errors and warnings about Compose files, with their positions. */
 package io.swarmd.compose.problem;

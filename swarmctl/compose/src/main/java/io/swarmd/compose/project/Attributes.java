@@ -18,7 +18,7 @@ import java.util.SequencedMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Takes the attributes of an object in long form, whose types are known to be right. */
+/** Reads the attributes of an object in long form, whose types are already validated. */
 record Attributes(Fields fields) {
 
   private static final Attributes NONE = new Attributes(new Fields(new LinkedHashMap<>(), null));

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How to build the image of a service.
+ * The build settings of a service's image.
  *
  * @param context a folder, or an address
  * @param args those without a value are left out

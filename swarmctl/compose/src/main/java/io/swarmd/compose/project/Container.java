@@ -6,13 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What runs in a container.
+ * The process settings of a container.
  *
- * @param command an empty list takes that of the image away
+ * @param command an empty list clears the image's command
  * @param entrypoint as with the command
- * @param environment with what is in files, and with the caller's values. One without a value is taken away from what the image
- *     has
- * @param labels with what is in files
+ * @param environment includes env files and the caller's values. A variable without a value is unset in the image
+ * @param labels includes label files
  */
 public record Container(
     Optional<List<String>> command,

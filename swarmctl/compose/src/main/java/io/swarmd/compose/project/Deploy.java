@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How many containers a service has, where they run, and how they are replaced.
+ * The replicas, placement and update settings of a service.
  *
  * @param replicas of {@code scale} or {@code deploy}
  * @param restart the service's own attribute: no, always, on-failure[:N] or unless-stopped

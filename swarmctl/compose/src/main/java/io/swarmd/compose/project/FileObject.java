@@ -9,7 +9,7 @@ import java.util.Optional;
  * A config or a secret of a project. {@link Project#content} has its data.
  *
  * @param name in the cluster, such as {@code shop_password}
- * @param external it is there already, and is neither made nor removed
+ * @param external it exists already, and is neither created nor removed
  * @param environment the variable that has the data
  * @param content the data, as the file says it or the variable has it; absent if the variable is not set
  */

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** How far a container is kept apart from its machine. */
+/** The isolation and security settings of a container. */
 public record Isolation(
     boolean privileged,
     List<String> capAdd,

@@ -8,7 +8,7 @@ import java.util.Optional;
  * A network of a project.
  *
  * @param name in the cluster, such as {@code shop_default}
- * @param external it is there already, and is neither made nor removed
+ * @param external it exists already, and is neither created nor removed
  */
 public record Network(String name, boolean external, Optional<String> driver, Map<String, String> driverOpts,
     boolean internal, boolean attachable, Optional<Boolean> enableIpv4, Optional<Boolean> enableIpv6, Optional<Ipam> ipam,

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How others reach a service, and how it reaches them.
+ * The network settings of a service.
  *
  * @param networks by their keys in the project
  * @param extraHosts {@code name=address}

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * All that Compose files say. Services, networks and so on are sorted by their keys, which are the names that the files have for
+ * A parsed Compose project. Services, networks and so on are sorted by their keys, which are the names that the files have for
  * them.
  *
  * @param directory where relative paths begin

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a container may use, and what is kept for it. Where an attribute of the service says the same as one below {@code deploy},
- * there is one value here.
+ * The resource limits and reservations of a container. A service attribute and its equivalent under {@code deploy} are merged
+ * into one value.
  *
  * @param memswapLimit memory and swap together; -1 is without limit
  * @param gpus also the devices below {@code deploy}

@@ -7,7 +7,7 @@ import java.util.Optional;
  * A volume of a project.
  *
  * @param name in the cluster, such as {@code shop_data}
- * @param external it is there already, and is neither made nor removed
+ * @param external it exists already, and is neither created nor removed
  */
 public record Volume(String name, boolean external, Optional<String> driver, Map<String, String> driverOpts,
     Map<String, String> labels, Map<String, Object> extensions) {

@@ -1,2 +1,2 @@
-/** A project as Java records. Each thing has one form, however the files write it. */
+/** A project as Java records. Each attribute has one representation, whichever syntax the files use. */
 package io.swarmd.compose.project;

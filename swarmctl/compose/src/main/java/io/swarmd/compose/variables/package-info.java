@@ -1,2 +1,2 @@
-/** Variables: where they come from, and how they get into files. */
+/** Reads variables, and substitutes them in text. */
 package io.swarmd.compose.variables;

@@ -5,8 +5,8 @@ import java.math.BigInteger;
 import java.util.regex.Pattern;
 
 /**
- * What unquoted text means. Compose has rules of its own, between YAML 1.1 and 1.2: {@code yes} is text, {@code 0777} is octal,
- * {@code 22:22} is text and {@code 1_000} a number.
+ * Resolves the type of an unquoted scalar. Compose has rules of its own, between YAML 1.1 and 1.2: {@code yes} is text,
+ * {@code 0777} is octal, {@code 22:22} is text and {@code 1_000} a number.
  */
 final class PlainScalar {
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 
-/** A value of a YAML file. The place is that of the key, if there is one. */
+/** A value of a YAML file. Its position is that of the key, if there is one. */
 public sealed interface Value {
 
   Place place();

@@ -28,7 +28,7 @@ import org.snakeyaml.engine.v2.scanner.StreamReader;
 import org.snakeyaml.engine.v2.schema.Schema;
 import org.snakeyaml.engine.v2.tokens.Token;
 
-/** Makes nodes of text, and says in plain words where it is no YAML. */
+/** Parses YAML text into nodes, and reports syntax errors in plain words. */
 final class YamlParser {
 
   /** Unquoted text, whose meaning Compose has rules of its own for. */

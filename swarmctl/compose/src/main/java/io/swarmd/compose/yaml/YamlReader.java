@@ -22,7 +22,7 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
-/** Reads the documents of a YAML file. Anchors and {@code <<} are put in place. */
+/** Reads the documents of a YAML file. Anchors and {@code <<} are resolved. */
 public final class YamlReader {
 
   /** Aliases of aliases can make a small file huge. */

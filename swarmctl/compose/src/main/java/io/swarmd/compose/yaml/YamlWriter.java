@@ -12,7 +12,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Writes YAML as Compose does: in blocks, with quotes only where other readers would see no text. */
+/** Writes YAML as Compose does: in blocks, with quotes only where a parser would not read a string. */
 public final class YamlWriter {
 
   /** Booleans of YAML 1.1, which many programs still take for such. */

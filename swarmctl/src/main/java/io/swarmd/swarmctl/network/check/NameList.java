@@ -3,7 +3,7 @@ package io.swarmd.swarmctl.network.check;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Names in one text. Of many, only the first are named. */
+/** Joins names into one text, and shortens long lists. */
 final class NameList {
 
   private static final int MAX_NAMED = 5;

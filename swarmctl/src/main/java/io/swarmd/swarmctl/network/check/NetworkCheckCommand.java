@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Sends packets between all nodes of a network, and says which paths do not carry them. */
+/** Sends packets between all nodes of a network, and reports the paths that fail. */
 public final class NetworkCheckCommand {
 
   /** The exit code when a path does not carry packets. */

@@ -9,7 +9,7 @@ import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.node.NodeSite;
 import java.util.Optional;
 
-/** What managers know about how others reach a node. */
+/** The addresses at which other nodes reach a node, as the managers know them. */
 record NodeAddresses(String name, Node node) {
 
   private static final int WIREGUARD_PORT = 51_820;

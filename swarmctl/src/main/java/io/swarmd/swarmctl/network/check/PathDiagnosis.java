@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the likely causes of paths that do not carry packets.
+ * Finds the likely causes of failed paths.
  *
  * @param nodes by id
  * @param tunnelled whether all traffic of the network goes through encrypted tunnels; between sites it always does

@@ -21,7 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Has nodes test a network from their tasks, all at the same time. */
+/** Runs a network probe from the tasks of all nodes in parallel. */
 final class Probes {
 
   private static final int MAX_PARALLEL = 100;

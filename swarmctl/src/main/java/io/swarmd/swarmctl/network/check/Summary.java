@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Puts together what all nodes found. Pure.
+ * Combines the probe results of all nodes. Pure.
  *
  * @param nodes all nodes by id
  * @param outcomes of the nodes that were asked, by id

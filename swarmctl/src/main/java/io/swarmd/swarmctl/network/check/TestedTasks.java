@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The tasks that stand for their nodes in a test of a network.
+ * The tasks that represent their nodes in a network check.
  *
  * @param byNode the running tasks of each node; the first sends, and others send to it
  */

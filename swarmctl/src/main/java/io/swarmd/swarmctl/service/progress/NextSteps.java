@@ -3,7 +3,7 @@ package io.swarmd.swarmctl.service.progress;
 import io.swarmd.api.Service;
 import java.util.List;
 
-/** What a user can type while a version waits for its promotion, or the old set of tasks is kept. Pure. */
+/** Suggests the next commands while a version awaits promotion, or the old task set is kept. Pure. */
 public final class NextSteps {
 
   private NextSteps() {}

@@ -4,7 +4,7 @@ import io.swarmd.model.access.Rights;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The calls for users who are no admins; every other call is refused (teams sheet, 4.2). Managers check the objects. Pure. */
+/** Lists the calls that non-admins may make; all others are rejected (teams sheet, 4.2). Managers check the objects. Pure. */
 final class AllowedCalls {
 
   /** The least role that a call needs. */

@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
 
-/** Finds out who sends a request, and with which rights (teams sheet, 4.1). Thread-safe. */
+/** Authenticates the sender of a request, and finds its permissions (teams sheet, 4.1). Thread-safe. */
 final class Callers {
 
   private static final String BEARER = "Bearer ";

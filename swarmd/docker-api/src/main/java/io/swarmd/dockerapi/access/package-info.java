@@ -1,2 +1,2 @@
-/** Who calls the Docker API, and what the access policy lets them call (teams sheet, section 4). */
+/** Authenticates and authorizes callers of the Docker API (teams sheet, section 4). */
 package io.swarmd.dockerapi.access;

@@ -10,7 +10,7 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Refuses requests that a browser sends for pages of other sites, since it would add its user's client certificate. Other
+ * Rejects requests that a browser sends for pages of other sites, since it would add its user's client certificate. Other
  * programs send no origin and pass.
  */
 public final class CrossOriginGuard extends Handler.Abstract {

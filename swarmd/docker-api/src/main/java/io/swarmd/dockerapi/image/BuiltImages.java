@@ -7,8 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The images that clients were told of lately and that only nodes have. Services with one get a label, so that they stay off
- * Docker Engines, which would ask a registry. Thread-safe.
+ * Remembers recently resolved images that exist only on nodes. Services that use one get a label that keeps them off Docker
+ * Engines, which would pull from a registry. Thread-safe.
  */
 public final class BuiltImages {
 

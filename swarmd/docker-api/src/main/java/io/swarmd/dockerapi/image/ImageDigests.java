@@ -23,8 +23,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Says which image a name means. Clients write its digest into services, so that all tasks run the same image, and a tag that was
- * built anew updates the service.
+ * Resolves an image name to a digest. Clients write its digest into services, so that all tasks run the same image, and a tag
+ * that was rebuilt updates the service.
  */
 public final class ImageDigests {
 

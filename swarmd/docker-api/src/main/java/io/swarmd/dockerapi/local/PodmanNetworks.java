@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Brings containers that users start into networks of the cluster beside Podman. It cannot have a copy of such a network, but
- * starts a container in a network namespace that this node has prepared.
+ * Connects manually started Podman containers to cluster networks. Podman cannot have a copy of such a network, but it can start
+ * a container in a network namespace that this node has prepared.
  */
 final class PodmanNetworks {
 

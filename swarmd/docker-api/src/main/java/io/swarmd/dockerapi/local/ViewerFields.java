@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What the socket for viewers shows of this node's Engine (teams sheet, 4.5). Fields are listed by name, so a field of a later
+ * Filters the Engine's responses for the viewer socket (teams sheet, 4.5). Fields are listed by name, so a field of a later
  * Engine is hidden until it is listed here. Pure, but it changes the JSON that it gets.
  */
 final class ViewerFields {

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 
-/** Routes for this node's containers and images at the socket for viewers (teams sheet, 4.5). Nothing is relayed unread. */
+/** The routes for this node's containers and images on the viewer socket (teams sheet, 4.5). Nothing is relayed unread. */
 public final class ViewerRoutes {
 
   private final LocalEngine engine;

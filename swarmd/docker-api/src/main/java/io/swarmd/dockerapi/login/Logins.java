@@ -39,7 +39,7 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
-/** The two routes of {@code swarmctl login}, which are open to everybody, and the users of the certificates that they give. */
+/** Serves the two unauthenticated routes of {@code swarmctl login}, and identifies users by the certificates that these issue. */
 public final class Logins extends Handler.Abstract {
 
   private static final String PATH = "/swarmd/login";

@@ -1,2 +1,2 @@
-/** What {@code swarmctl} needs of the Docker API's listeners: logins, and gRPC calls with a user's rights. */
+/** The Docker API routes for {@code swarmctl}: logins, and gRPC calls with a user's permissions. */
 package io.swarmd.dockerapi.login;

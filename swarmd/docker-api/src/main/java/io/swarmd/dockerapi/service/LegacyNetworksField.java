@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Clients of API 1.24 have the networks of a service beside the task template, those since 1.52 only in it. Each client gets them
+ * Clients of API 1.24 have a service's networks next to the task template, those since 1.52 only in it. Each client gets them
  * where it expects them, and its changes are stored in the right place.
  */
 final class LegacyNetworksField {

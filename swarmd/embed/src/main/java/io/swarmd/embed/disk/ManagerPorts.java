@@ -8,7 +8,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Chooses the port that a new manager keeps. The manager listens only later, and again after each start. So the port lies below
- * the range from which the system serves clients, and servers that ask for any port: these could take it meanwhile.
+ * the range of ephemeral ports, which other sockets could take in the meantime.
  */
 final class ManagerPorts {
 

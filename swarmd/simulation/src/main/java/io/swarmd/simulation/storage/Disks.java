@@ -33,8 +33,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The disks of a data center, which all machines can have. The driver is the same on each machine. As drivers have to, it does
- * one thing at a time with a disk, and refuses further calls meanwhile. It reports what must never be asked of it.
+ * Simulates the disks of a data center, which any machine can attach. All machines have the same CSI plugin. Like a real one, it
+ * runs one operation per disk at a time and rejects others meanwhile. It reports calls that must never be made.
  */
 public final class Disks {
 

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** The mounted disks of one machine. Mounts outlive the agent, but not the machine. The driver calls a node by its id. */
+/** The mounted disks of one machine. Mounts outlive the agent, but not the machine. The CSI plugin uses the node's id. */
 public final class MachineDisks implements NodeStorage {
 
   private final Disks disks;

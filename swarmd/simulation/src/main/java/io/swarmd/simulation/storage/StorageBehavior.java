@@ -3,7 +3,7 @@ package io.swarmd.simulation.storage;
 import java.time.Duration;
 
 /**
- * How well storage works. Probabilities apply to each call.
+ * The delays and failure rates of simulated storage. Probabilities apply to each call.
  *
  * @param delay the longest that a call takes; each takes a random part
  * @param late that a call takes up to {@link #lateness} instead

@@ -1,2 +1,2 @@
-/** Simulated storage: disks that are attached to machines, and the driver that managers and agents call for them. */
+/** Simulated storage: disks that are attached to machines, and the CSI plugin that managers and agents call for them. */
 package io.swarmd.simulation.storage;

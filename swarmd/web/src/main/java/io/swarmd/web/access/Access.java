@@ -3,7 +3,7 @@ package io.swarmd.web.access;
 import java.security.cert.X509Certificate;
 import java.util.function.Predicate;
 
-/** Who may use the page. Under an access policy only users do: by a certificate, or else by a login at its provider. */
+/** Configures who may use the web UI. Under an access policy, users need a certificate or a login at the policy's provider. */
 public sealed interface Access {
 
   /** Everybody on this machine, and everybody who connects through it, for example with an SSH tunnel. */

@@ -37,7 +37,7 @@ import org.eclipse.jetty.util.HostPort;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Access control of the page: a filter for all requests, and the login. */
+/** Access control of the web UI: a filter for all requests, and the login. */
 public final class AccessControl {
 
   private static final Logger log = LoggerFactory.getLogger(AccessControl.class);

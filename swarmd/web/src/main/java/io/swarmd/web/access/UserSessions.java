@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** The users who logged in at the provider. Their sessions are kept here, so that a logout ends one for good. Thread-safe. */
+/** The users who logged in at the provider. Their sessions are kept here, so that a logout ends one permanently. Thread-safe. */
 final class UserSessions {
 
   static final int MAX = 10_000;

@@ -11,7 +11,7 @@ import io.swarmd.model.text.VisibleText;
 import java.util.Optional;
 
 /**
- * Who makes a request, and under which access policy.
+ * The user who makes a request, with the access policy that applies.
  *
  * @param user {@code CallingUser.UNKNOWN} without a policy, so that managers give it nothing once there is one
  */

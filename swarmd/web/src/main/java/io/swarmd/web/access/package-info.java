@@ -1,2 +1,2 @@
-/** Decides who may use the page: by machine, password or certificate. */
+/** Decides who may use the web UI: by machine, password or certificate. */
 package io.swarmd.web.access;

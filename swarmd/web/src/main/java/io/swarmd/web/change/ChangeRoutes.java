@@ -22,7 +22,7 @@ import io.swarmd.model.text.VisibleText;
 import io.swarmd.web.detail.ManagerAnswers;
 import java.util.Map;
 
-/** Changes the availability of nodes and the replicas of services, promotes versions, and goes back to former ones. */
+/** Changes the availability of nodes and the replicas of services, promotes versions, and rolls back to earlier ones. */
 public record ChangeRoutes(Managers managers) {
 
   private static final Map<String, Availability> AVAILABILITIES =

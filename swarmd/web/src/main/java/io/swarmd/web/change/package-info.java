@@ -1,2 +1,2 @@
-/** Changes that users can make on the page, if the manager's settings allow them. */
+/** Changes that users can make in the web UI, if the manager's settings allow them. */
 package io.swarmd.web.change;

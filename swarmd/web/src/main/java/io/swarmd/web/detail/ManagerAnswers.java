@@ -8,7 +8,7 @@ import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import java.util.function.Function;
 
-/** Answers a request with JSON from a manager. If the manager refuses, the client gets the manager's error text. */
+/** Answers a request with JSON from a manager. If the manager rejects, the client gets the manager's error text. */
 public record ManagerAnswers(Function<Call, ObjectNode> answer) implements Routes.Handler {
 
   @Override

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Where the sticky slots of a service have their data. */
+/** Serves the home nodes of a service's sticky slots. */
 public record SlotRoutes(Managers managers) {
 
   public void routes(Routes routes) {

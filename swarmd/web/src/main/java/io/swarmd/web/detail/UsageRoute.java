@@ -14,7 +14,7 @@ import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Routes;
 import java.util.List;
 
-/** What services and nodes use. For one service or node, also what each of its tasks uses, and its last 15 minutes. */
+/** Serves the resource usage of services and nodes. For a single one it adds the usage per task and the last 15 minutes. */
 public record UsageRoute(Managers managers) {
 
   public void routes(Routes routes) {

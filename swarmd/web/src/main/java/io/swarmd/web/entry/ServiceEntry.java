@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /**
  * A service as JSON, without its command, environment and mounts other than those of cluster volumes: they may contain passwords
- * that not all users of the page may see.
+ * that not all users of the web UI may see.
  */
 public final class ServiceEntry {
 

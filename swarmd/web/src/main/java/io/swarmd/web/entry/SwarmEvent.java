@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * An event in the swarm. Most events are derived from the current state and its timestamps, so users also see events from before
- * they opened the page.
+ * they opened the web UI.
  *
  * @param key identifies the event, so that deriving it again does not duplicate it
  * @param at in seconds since 1970

@@ -1,2 +1,2 @@
-/** Which fields of each object browsers get, as JSON. Pure. */
+/** Converts objects to the JSON that browsers get. Pure. */
 package io.swarmd.web.entry;

@@ -2,7 +2,7 @@ package io.swarmd.bench.compare;
 
 import java.util.OptionalDouble;
 
-/** The goal of a row: a multiple of the Engines' speed, or a fixed figure. */
+/** The goal of a row: a multiple of the Engines' speed, or a fixed value. */
 sealed interface Goal {
 
   record TimesAsFast(double least) implements Goal {}

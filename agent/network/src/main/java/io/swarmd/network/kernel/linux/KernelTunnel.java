@@ -26,7 +26,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A WireGuard interface of the kernel, by generic netlink. */
+/** Controls a kernel WireGuard interface through generic netlink. */
 final class KernelTunnel implements TunnelDevice {
 
   private static final byte GET = 0;

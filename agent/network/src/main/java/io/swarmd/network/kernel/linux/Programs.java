@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds programs of the machine, also when the search path of swarmd lacks the folders for root. */
+/** Finds a program, even if swarmd's search path lacks root's directories. */
 final class Programs {
 
   private static final List<String> FOLDERS =

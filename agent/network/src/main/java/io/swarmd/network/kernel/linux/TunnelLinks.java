@@ -3,8 +3,8 @@ package io.swarmd.network.kernel.linux;
 import java.util.Optional;
 
 /**
- * WireGuard interfaces, whose UDP socket is in another namespace. The kernel does not say in which, so a note at the interface
- * does, which {@code ip link} shows as its alias.
+ * Manages WireGuard interfaces whose UDP socket is in another namespace. The kernel does not report which one, so it is recorded
+ * in the interface's alias, which {@code ip link} shows.
  */
 final class TunnelLinks {
 

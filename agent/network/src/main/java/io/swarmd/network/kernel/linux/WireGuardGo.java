@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Runs a wireguard-go for each interface, which continues without swarmd. The interface disappears when it ends. A new one begins
- * to receive up to a second after it was opened, because wireguard-go looks once a second whether its interface is up.
+ * to receive up to a second after it was opened, because wireguard-go checks once a second whether its interface is up.
  *
  * @param program the file of wireguard-go
  */

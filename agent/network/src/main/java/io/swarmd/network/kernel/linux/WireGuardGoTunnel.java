@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** An interface of wireguard-go, by the socket of that program. */
+/** Controls a wireguard-go interface through that program's socket. */
 final class WireGuardGoTunnel implements TunnelDevice {
 
   private static final Path FOLDER = Path.of("/var/run/wireguard");

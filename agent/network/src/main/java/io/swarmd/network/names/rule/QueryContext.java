@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What the answers to a task depend on besides the query.
+ * The context of a task's DNS queries.
  *
  * @param networks the networks whose names the task can resolve, in search order
  * @param enclosed whether all its networks are internal, so that its queries are not forwarded. Name servers in its own spec

@@ -3,7 +3,7 @@ package io.swarmd.network.names.rule;
 import java.util.List;
 import org.xbill.DNS.Record;
 
-/** How to answer a query. */
+/** The decision on how to answer a query. */
 public sealed interface Verdict {
 
   /** The name is known. Without records, it has none of the requested type. */
