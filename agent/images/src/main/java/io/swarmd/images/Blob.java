@@ -16,7 +16,7 @@ public record Blob(String mediaType, String digest, long size) {
   private static final Pattern DIGEST = Pattern.compile("sha256:[0-9a-f]{64}");
   private static final String ALGORITHM = "sha256:";
 
-  /** @throws IllegalArgumentException if the digest or the size is none */
+  /** @throws IllegalArgumentException if the digest or the size is invalid */
   public Blob {
     if (!isDigest(digest) || size < 0) {
       throw new IllegalArgumentException("no part of an image: " + digest + " of " + size + " bytes");
@@ -46,7 +46,7 @@ public record Blob(String mediaType, String digest, long size) {
     return digest(read);
   }
 
-  /** The digest in a form for names of files. */
+  /** The digest's hex part, for file names. */
   static String hex(String digest) {
     return digest.substring(ALGORITHM.length());
   }

@@ -29,9 +29,9 @@ final class BlobFile {
   private final InstantSource clock;
   private MessageDigest digest = Blob.newDigest();
   private long written;
-  /** Counts how often the blob began anew because it was wrong. */
+  /** Counts how often the download restarted because the blob was corrupt. */
   private int attempt;
-  /** Whether something was digested and not written, as the disk is full. */
+  /** Whether some bytes were hashed but not written, because the disk is full. */
   private boolean isDamaged;
   private boolean coming;
   private boolean complete;
@@ -91,7 +91,7 @@ final class BlobFile {
     return written;
   }
 
-  /** Returns what the source did wrong; a failure to write is thrown. */
+  /** Returns the source's error, if any. A local write failure is thrown. */
   private Optional<String> readFrom(BlobSources.Source source, FileChannel file) throws IOException {
     byte[] buffer = new byte[BUFFER];
     try (InputStream input = source.read(blob.digest(), length())) {
@@ -111,7 +111,7 @@ final class BlobFile {
     return check();
   }
 
-  /** Tells a full disk of this node from a failure of the source. */
+  /** Distinguishes a full local disk from a failure of the source. */
   private static final class UnwrittenException extends IOException {
 
     UnwrittenException(IOException cause) {
@@ -229,7 +229,7 @@ final class BlobFile {
     }
   }
 
-  /** Deletes the file if nobody has used it since. Readers that have it open are not disturbed. */
+  /** Deletes the file if it is unused since that time. Readers that have it open can continue. */
   synchronized boolean deleteUnused(Instant since) throws IOException {
     if (coming || used.isAfter(since)) {
       return false;

@@ -20,9 +20,9 @@ public interface BlobSources {
    */
   Source current() throws IOException;
 
-  /** Reports that a node failed or sent something wrong. Another one is used from then on. */
+  /** Reports that a node failed or sent corrupt data. Another one is used from then on. */
   void failed(Source source, String reason);
 
-  /** Reports that a blob does not come at all, as there is no source left or no room on this node's disk. */
+  /** Reports that a blob cannot be fetched, because no source is left or the local disk is full. */
   void gaveUp(IOException reason);
 }

@@ -40,7 +40,7 @@ public final class LoopbackRegistry implements AutoCloseable {
   private final Map<String, ReceivedImage> admitted = new ConcurrentHashMap<>();
   private final Set<SocketChannel> connections = ConcurrentHashMap.newKeySet();
 
-  /** What the Engine has to say to get one image, until this is closed. */
+  /** The credentials with which the Engine can pull one image, valid until closed. */
   public final class Login implements AutoCloseable {
 
     private final String password;
@@ -74,7 +74,7 @@ public final class LoopbackRegistry implements AutoCloseable {
     Thread.ofVirtual().name("image-registry").start(this::accept);
   }
 
-  /** The host and port, which begin the names of its images. */
+  /** The host and port, which prefix the names of its images. */
   public String address() {
     return "127.0.0.1:" + port;
   }

@@ -35,7 +35,7 @@ public record Manifest(String mediaType, String text) {
     return "{\"mediaType\":\"" + mediaType + "\",\"size\":" + size + ",\"digest\":\"" + digest + "\"}";
   }
 
-  /** @throws IllegalArgumentException if the text is no manifest */
+  /** @throws IllegalArgumentException if the text is not a manifest */
   static Manifest parse(String mediaType, String text) {
     Manifest manifest = new Manifest(mediaType, text);
     String own = manifest.json().path("mediaType").asText(mediaType);
@@ -67,7 +67,7 @@ public record Manifest(String mediaType, String text) {
     return json().has("manifests");
   }
 
-  /** The digest of the settings, which some Engines use as the image's id; empty for an index. */
+  /** The digest of the image config, which some Engines use as the image id; empty for an index. */
   public String settings() {
     return json().path("config").path("digest").asText("");
   }

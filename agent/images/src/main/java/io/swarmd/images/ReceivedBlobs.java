@@ -43,7 +43,7 @@ public final class ReceivedBlobs {
     }
   }
 
-  /** Begins to receive an image. No blob comes before it is read. */
+  /** Starts to receive an image. Blobs are fetched only when they are read. */
   public ReceivedImage receive(Manifest manifest, BlobSources sources, ReceivedImage.LocalBlobs own) {
     ReceivedImage image = new ReceivedImage(manifest, this, sources, own);
     synchronized (this) {
@@ -53,7 +53,7 @@ public final class ReceivedBlobs {
     return image;
   }
 
-  /** Blocks until this node begins to receive an image, or the limit is over. */
+  /** Blocks until this node starts to receive an image, or the timeout expires. */
   public synchronized void await(String digest, Duration limit) throws InterruptedIOException {
     long end = System.nanoTime() + limit.toNanos();
     try {
@@ -66,7 +66,7 @@ public final class ReceivedBlobs {
     }
   }
 
-  /** An image that comes now or came lately, by the digest of its manifest. */
+  /** Finds an image that is being received or was received recently, by its manifest digest. */
   public Optional<ReceivedImage> image(String digest) {
     return Optional.ofNullable(images.get(digest));
   }

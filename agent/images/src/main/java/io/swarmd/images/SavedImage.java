@@ -27,7 +27,7 @@ public final class SavedImage {
   private final TarFile tar;
   private final Manifest manifest;
   private final Map<String, TarFile.Entry> blobs;
-  /** Compressed layers by the digests that they have without compression. */
+  /** Compressed layers by their uncompressed digests. */
   private final Map<String, TarFile.Entry> compressed;
 
   private SavedImage(TarFile tar, Manifest manifest, Map<String, TarFile.Entry> blobs, Map<String, TarFile.Entry> compressed) {
@@ -88,7 +88,7 @@ public final class SavedImage {
     return layers;
   }
 
-  /** Of an index, one platform has to be complete. */
+  /** For an index, at least one platform must be complete. */
   private static SavedImage ofBlobs(TarFile tar, String id, Map<String, TarFile.Entry> compressed) throws IOException {
     Map<String, TarFile.Entry> blobs = new HashMap<>();
     tar.entries().forEach((name, entry) -> {

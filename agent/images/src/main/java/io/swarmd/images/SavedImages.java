@@ -42,7 +42,7 @@ public final class SavedImages {
   private final Map<String, Manifest> known = new ConcurrentHashMap<>();
   private final RegistryNames registryNames;
 
-  /** The place of one image, which is saved by the first caller while others wait. */
+  /** The cache entry of one image. The first caller saves the image while others wait. */
   private final class Slot {
 
     private Optional<SavedImage> image = Optional.empty();
@@ -134,14 +134,14 @@ public final class SavedImages {
     return Optional.ofNullable(known.get(id));
   }
 
-  /** Notes the manifest that an image came with from another node. */
+  /** Stores the manifest of an image that came from another node. */
   public void remember(String id, Manifest manifest) throws IOException {
     if (!manifest.equals(known.put(id, manifest))) {
       Files.writeString(manifests.resolve(Blob.hex(id)), manifest.mediaType() + "\n" + manifest.text());
     }
   }
 
-  /** How registries name images that came from other nodes. */
+  /** The registry names of images that came from other nodes. */
   public RegistryNames registryNames() {
     return registryNames;
   }
@@ -159,7 +159,7 @@ public final class SavedImages {
     delete(manifests.resolve(Blob.hex(id)));
   }
 
-  /** Deletes files that nobody has read for a while. Readers that have one open are not disturbed. */
+  /** Deletes files that nobody has read for a while. Readers that have one open can continue. */
   public void sweep() {
     slots.forEach((id, slot) -> slot.deleteUnused(id));
   }

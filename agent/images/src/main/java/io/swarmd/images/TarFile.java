@@ -28,7 +28,7 @@ record TarFile(Path path, Map<String, Entry> entries) {
   private static final int MAX_LINKS = 10;
   private static final int MAX_FILES = 100_000;
 
-  /** The place of a file in the archive. */
+  /** The position of a file in the archive. */
   record Entry(long offset, long size) {}
 
   /** Writes an archive to disk and notes where its files are. */
@@ -72,7 +72,7 @@ record TarFile(Path path, Map<String, Entry> entries) {
     }
   }
 
-  /** Writes what is read to the file, so that the file has the entries where the reader counts them. */
+  /** Copies what is read to the file, so that offsets in the file match those that the reader counts. */
   private static final class Copying extends InputStream {
 
     private final InputStream input;

@@ -307,7 +307,7 @@ public final class NodeVolumes {
             .build());
       }
       // A volume that is not unmounted blocks its next node, so that is always tried again.
-      if (!isWanted || DriverFailure.isPassing(failure)) {
+      if (!isWanted || DriverFailure.isTransient(failure)) {
         goOnLater();
       }
     }
@@ -359,7 +359,7 @@ public final class NodeVolumes {
       }
       String driver = "CSI plugin " + assigned.getDriver().getName();
       return Optional.of(problem.map(failure -> new Obstacle(name, driver + ": " + DriverFailure.reason(failure),
-          !DriverFailure.isPassing(failure))).orElseGet(() -> new Obstacle(name, driver + " is mounting it", false)));
+          !DriverFailure.isTransient(failure))).orElseGet(() -> new Obstacle(name, driver + " is mounting it", false)));
     }
   }
 }

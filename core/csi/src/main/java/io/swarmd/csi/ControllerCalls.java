@@ -28,7 +28,7 @@ public final class ControllerCalls {
         .setRequest(request.toByteString()).build();
   }
 
-  /** @throws StatusRuntimeException if the call failed there, as if it had been made here */
+  /** @throws StatusRuntimeException if the remote call failed, with the same status as a local call */
   public static <A> A answer(MethodDescriptor<?, A> method, DriverAnswer answer) {
     if (answer.getCode() != Status.Code.OK.value()) {
       throw Status.fromCodeValue(answer.getCode()).withDescription(answer.getMessage()).asRuntimeException();
@@ -36,7 +36,7 @@ public final class ControllerCalls {
     return method.parseResponse(answer.getResponse().newInput());
   }
 
-  /** Makes a call that came from elsewhere. A failure is an answer, too. */
+  /** Runs a call that another node sent. A failure is returned as an answer. */
   public static CompletableFuture<DriverAnswer> make(Driver driver, DriverCall call) {
     return ControllerGrpc.getServiceDescriptor().getMethods().stream()
         .filter(method -> method.getBareMethodName().equals(call.getMethod())).findFirst()
@@ -59,7 +59,7 @@ public final class ControllerCalls {
     }
   }
 
-  /** The answer that stands for a failure. */
+  /** Encodes a failure as an answer. */
   public static DriverAnswer failed(Throwable failure) {
     return DriverAnswer.newBuilder().setCode(Status.fromThrowable(FailureCause.of(failure)).getCode().value())
         .setMessage(DriverFailure.reason(failure)).build();

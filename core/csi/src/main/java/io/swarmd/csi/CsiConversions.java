@@ -11,7 +11,7 @@ public final class CsiConversions {
 
   private CsiConversions() {}
 
-  /** How a volume is used. The mode is UNKNOWN if drivers have none for it: several nodes, but one task at a time. */
+  /** Converts an access mode. It is UNKNOWN if CSI has no equivalent: several nodes, but one task at a time. */
   public static VolumeCapability capability(VolumeAccessMode mode) {
     VolumeCapability.Builder capability = VolumeCapability.newBuilder()
         .setAccessMode(VolumeCapability.AccessMode.newBuilder().setMode(mode(mode)));

@@ -31,9 +31,9 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Driver implements AutoCloseable {
 
-  /** For questions, which a driver answers from memory. */
+  /** The timeout of queries, which a plugin answers from memory. */
   private static final Duration ANSWER = Duration.ofSeconds(15);
-  /** For work. A driver may format a large disk before it answers, and gives that up when the call ends. */
+  /** The timeout of operations. A plugin may format a large disk first, and aborts that when the call ends. */
   private static final Duration WORK = Duration.ofMinutes(2);
   private static final long NEVER_IDLE_DAYS = 10_000;
 
@@ -54,7 +54,7 @@ public final class Driver implements AutoCloseable {
         .eventLoopGroup(thread)
         .usePlaintext()
         .overrideAuthority("localhost")
-        // The open connection shows when the driver ends.
+        // The open connection shows when the plugin ends.
         .idleTimeout(NEVER_IDLE_DAYS, TimeUnit.DAYS)
         .directExecutor()
         .disableRetry()
@@ -67,12 +67,12 @@ public final class Driver implements AutoCloseable {
     return at(socket, () -> { });
   }
 
-  /** @param ended called when a driver that was connected to has ended; must not block */
+  /** @param ended called when a connected plugin has exited; must not block */
   static Driver at(Path socket, Runnable ended) {
     return new Driver(socket, WORK, ended);
   }
 
-  /** @param limit the longest that any call may take */
+  /** @param limit the timeout of every call */
   static Driver at(Path socket, Duration limit) {
     return new Driver(socket, limit, () -> { });
   }
@@ -80,7 +80,7 @@ public final class Driver implements AutoCloseable {
   private void watch(ConnectivityState seen) {
     channel.notifyWhenStateChanged(seen, () -> {
       if (seen == ConnectivityState.READY) {
-        forgetAbilities();
+        forgetCapabilities();
         ended.run();
       }
       ConnectivityState now = channel.getState(false);
@@ -90,7 +90,7 @@ public final class Driver implements AutoCloseable {
     });
   }
 
-  /** What the driver can do. Asked once for each run of the driver. */
+  /** The plugin's capabilities. They are queried once after each start of the plugin. */
   public CompletableFuture<DriverCapabilities> abilities() {
     CompletableFuture<DriverCapabilities> asked;
     synchronized (this) {
@@ -112,7 +112,7 @@ public final class Driver implements AutoCloseable {
     return asked.copy();
   }
 
-  private synchronized void forgetAbilities() {
+  private synchronized void forgetCapabilities() {
     abilities = Optional.empty();
   }
 
@@ -120,12 +120,12 @@ public final class Driver implements AutoCloseable {
     abilities = abilities.filter(known -> known != failed);
   }
 
-  /** Has the driver do something, once it is ready and its abilities are known. */
+  /** Calls the plugin once it is ready and its capabilities are known. */
   public <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request) {
     return abilities().thenCompose(known -> send(method, request, limit));
   }
 
-  /** Asks a question that needs no preparation. */
+  /** Sends a query without waiting for the plugin to be ready. */
   <Q, A> CompletableFuture<A> ask(MethodDescriptor<Q, A> method, Q request) {
     return send(method, request, limit.compareTo(ANSWER) < 0 ? limit : ANSWER);
   }

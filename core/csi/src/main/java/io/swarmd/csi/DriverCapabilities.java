@@ -34,7 +34,7 @@ public record DriverCapabilities(Optional<Controller> controller, Optional<OnNod
    */
   public record Controller(boolean creates, boolean attaches) {
 
-    /** Of a driver that only mounts what exists. All its instances say so, wherever they run. */
+    /** For a plugin that only mounts existing volumes. All its instances report this, on every node. */
     public static final Controller NONE = new Controller(false, false);
 
     public static Controller of(ControllerGetCapabilitiesResponse answer) {
@@ -49,7 +49,7 @@ public record DriverCapabilities(Optional<Controller> controller, Optional<OnNod
 
   /**
    * @param stages whether a volume is mounted in a staging folder first
-   * @param info how the driver calls this node, and what it says of it
+   * @param info how the plugin calls this node, and what it says of it
    */
   public record OnNode(boolean stages, NodeGetInfoResponse info) {
 
@@ -59,7 +59,7 @@ public record DriverCapabilities(Optional<Controller> controller, Optional<OnNod
     }
   }
 
-  /** Fails with UNAVAILABLE if the driver is not ready yet. */
+  /** Fails with UNAVAILABLE if the plugin is not ready yet. */
   static CompletableFuture<DriverCapabilities> ask(Driver driver) {
     return driver.ask(IdentityGrpc.getProbeMethod(), ProbeRequest.getDefaultInstance()).thenCompose(answer -> {
       if (answer.hasReady() && !answer.getReady().getValue()) {
@@ -69,7 +69,7 @@ public record DriverCapabilities(Optional<Controller> controller, Optional<OnNod
     }).thenCompose(controller -> node(driver).thenApply(node -> new DriverCapabilities(controller, node)));
   }
 
-  /** Some drivers claim to have a controller also where they were started without it. */
+  /** Some plugins report a controller even where they were started without it. */
   private static CompletableFuture<Optional<Controller>> controller(Driver driver) {
     return driver.ask(IdentityGrpc.getGetPluginCapabilitiesMethod(), GetPluginCapabilitiesRequest.getDefaultInstance())
         .thenCompose(answer -> answer.getCapabilitiesList().stream()
@@ -86,7 +86,7 @@ public record DriverCapabilities(Optional<Controller> controller, Optional<OnNod
                 .thenApply(answer -> Optional.of(new OnNode(OnNode.stages(answer), info.get()))));
   }
 
-  /** Empty if the driver does not have the method. */
+  /** Empty if the plugin does not have the method. */
   private static <Q, A> CompletableFuture<Optional<A>> askIfThere(Driver driver, MethodDescriptor<Q, A> method, Q request) {
     return driver.ask(method, request).thenApply(Optional::of).exceptionallyCompose(failure ->
         Status.fromThrowable(FailureCause.of(failure)).getCode() == Status.Code.UNIMPLEMENTED

@@ -12,9 +12,9 @@ import java.nio.file.Path;
 public record DriverEndpoint(String name, Path socket, SharedFolder staging, SharedFolder published) {
 
   /**
-   * A folder that the driver and this node both see.
+   * A folder that the plugin and this node both see.
    *
-   * @param driver its path for the driver, which may have a file system of its own
+   * @param driver its path for the plugin, which may have a file system of its own
    * @param node its path for all others
    */
   public record SharedFolder(Path driver, Path node) {

@@ -19,18 +19,18 @@ public final class DriverFailure {
 
   private DriverFailure() {}
 
-  /** Whether the same call may succeed later. Otherwise something must change first: the volume, a secret or the driver. */
-  public static boolean isPassing(Throwable failure) {
+  /** Whether a retry may succeed. Otherwise the volume, a secret or the plugin must change first. */
+  public static boolean isTransient(Throwable failure) {
     return !LASTING.contains(status(failure).getCode());
   }
 
-  /** The time before the next attempt, which grows with each failure. */
+  /** The backoff before the next attempt, which grows with each failure. */
   public static Duration pause(int failures) {
     Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.clamp(failures - 1, 0, DOUBLINGS_MAX));
     return pause.compareTo(LONGEST_PAUSE) < 0 ? pause : LONGEST_PAUSE;
   }
 
-  /** The reason in the driver's words, or the code if it has none. */
+  /** The plugin's error message, or the status code if there is none. */
   public static String reason(Throwable failure) {
     Status status = status(failure);
     return Stream.of(status.getDescription(), status.getCause() == null ? null : status.getCause().getMessage())
@@ -41,7 +41,7 @@ public final class DriverFailure {
     return Status.fromThrowable(FailureCause.of(failure));
   }
 
-  /** Replaces the texts of gRPC, which say nothing to users. */
+  /** Replaces gRPC's messages, which do not help users. */
   static StatusRuntimeException of(String method, Throwable failure, Duration limit) {
     Status status = Status.fromThrowable(failure);
     return switch (status.getCode()) {

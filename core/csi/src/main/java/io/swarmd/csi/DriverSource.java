@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 public interface DriverSource extends AutoCloseable {
 
   /**
-   * Starts to look for drivers. Called once.
+   * Starts to look for plugins. Called once.
    *
-   * @param found receives all drivers: soon after the start, and then after every change, also when a driver was only started
+   * @param found receives all plugins: soon after the start, and then after every change, also when a plugin was only started
    *     again
    */
   void watch(Consumer<List<DriverEndpoint>> found);

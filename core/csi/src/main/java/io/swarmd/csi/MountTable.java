@@ -22,7 +22,7 @@ final class MountTable {
   private MountTable() {}
 
   /**
-   * Whether a path is a mount point, or a device that a driver made there. A mounted file system is not touched, as one whose
+   * Whether a path is a mount point, or a device that a plugin made there. A mounted file system is not touched, as one whose
    * server is gone would not answer.
    */
   static boolean isMounted(Path path) {
@@ -42,7 +42,7 @@ final class MountTable {
         && ((int) Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS) & FILE_TYPE) == BLOCK_DEVICE;
   }
 
-  /** The kernel writes spaces and the like as octal numbers. */
+  /** The kernel escapes spaces and similar characters in octal. */
   static String mountPoint(String line) {
     return ESCAPED.matcher(line.split(" ")[MOUNT_POINT]).replaceAll(
         match -> Matcher.quoteReplacement(

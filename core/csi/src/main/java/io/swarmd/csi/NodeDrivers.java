@@ -34,12 +34,12 @@ public final class NodeDrivers implements NodeStorage {
 
   private static final Logger log = LoggerFactory.getLogger(NodeDrivers.class);
 
-  /** How long the first description of the node waits for drivers. */
+  /** How long the first description of the node waits for plugins. */
   private static final Duration FIRST_ANSWERS = Duration.ofSeconds(3);
 
   private final EventLoop loop;
   private final List<DriverSource> sources;
-  /** Not virtual threads: a file system that does not answer would hold up all of them. */
+  /** Not virtual threads: a file system that hangs would block all of them. */
   private final ExecutorService files =
       Executors.newCachedThreadPool(Thread.ofPlatform().name("storage-files").daemon().factory());
   private final Map<DriverSource, List<DriverEndpoint>> found = new HashMap<>();
@@ -53,7 +53,7 @@ public final class NodeDrivers implements NodeStorage {
     this.sources = sources;
   }
 
-  /** Starts to look for drivers. If two sources have one of the same name, that of the first source counts. */
+  /** Starts to discover plugins. If two sources have the same name, the first source wins. */
   public static NodeDrivers find(Environment environment, List<DriverSource> sources) {
     NodeDrivers drivers = new NodeDrivers(environment.newLoop("storage"), List.copyOf(sources));
     drivers.loop.schedule(FIRST_ANSWERS, () -> drivers.firstAnswers.complete(null));
@@ -82,7 +82,7 @@ public final class NodeDrivers implements NodeStorage {
     gone.removeAll(now.values());
     drivers = now;
     gone.forEach(LocalDriver::close);
-    now.values().forEach(LocalDriver::look);
+    now.values().forEach(LocalDriver::probe);
     checkFirstAnswers();
     if (!gone.isEmpty()) {
       tellChange();
@@ -95,7 +95,7 @@ public final class NodeDrivers implements NodeStorage {
     }
   }
 
-  /** One driver and what it last said of itself. Its state belongs to the loop. */
+  /** One plugin and its last known capabilities. Its state belongs to the loop. */
   private final class LocalDriver {
 
     private final DriverEndpoint endpoint;
@@ -103,7 +103,7 @@ public final class NodeDrivers implements NodeStorage {
     private final VolumeMounts mounts;
     private volatile Optional<DriverCapabilities> abilities = Optional.empty();
     private boolean asked;
-    /** A driver that starts again quickly may answer before any question has failed. */
+    /** A plugin that restarts quickly may be back before any query has failed. */
     private boolean ended;
     private boolean closed;
     private int failures;
@@ -113,13 +113,13 @@ public final class NodeDrivers implements NodeStorage {
       this.endpoint = endpoint;
       this.client = Driver.at(endpoint.socket(), () -> loop.execute(() -> {
         ended = true;
-        look();
+        probe();
       }));
       this.mounts = new VolumeMounts(endpoint, client, files, ConcurrentHashMap.newKeySet());
     }
 
-    /** Asks what the driver can do, until it answers. */
-    void look() {
+    /** Queries the plugin's capabilities until it answers. */
+    void probe() {
       again.cancel();
       if (!closed) {
         client.abilities().whenComplete((answer, failure) -> loop.execute(() -> {
@@ -156,7 +156,7 @@ public final class NodeDrivers implements NodeStorage {
       }
       failures++;
       again.cancel();
-      again = loop.schedule(DriverFailure.pause(failures), this::look);
+      again = loop.schedule(DriverFailure.pause(failures), this::probe);
     }
 
     void close() {

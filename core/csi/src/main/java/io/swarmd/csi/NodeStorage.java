@@ -41,42 +41,42 @@ public interface NodeStorage extends AutoCloseable {
   };
 
   /**
-   * What drivers do for the swarm on this node.
+   * What plugins do for the swarm on this node.
    *
-   * @param volumes the drivers that mount volumes here
-   * @param controllers the names of drivers whose controller can be called here
+   * @param volumes the plugins that mount volumes here
+   * @param controllers the names of plugins whose controller can be called here
    */
   record Offer(List<NodeCSIInfo> volumes, List<String> controllers) {}
 
-  /** The outcome of calls to a driver that this node does not have. */
+  /** The result of a call to a plugin that this node does not have. */
   static <T> CompletableFuture<T> missingDriver() {
     return CompletableFuture.failedFuture(
         Status.UNAVAILABLE.withDescription("the driver does not run on this node").asRuntimeException());
   }
 
-  /** Waits a little for drivers that have not answered yet. */
+  /** Waits a little for plugins that have not answered yet. */
   CompletableFuture<Offer> offer();
 
-  /** Adds a listener, which is called when a driver came, went or was started again. It must not block. */
+  /** Adds a listener that is called when a plugin is added, removed or restarted. It must not block. */
   default void onChange(Runnable listener) {}
 
-  /** Whether there is a driver of this name. */
+  /** Whether there is a plugin of this name. */
   default boolean has(String driver) {
     return false;
   }
 
   /**
-   * Mounts a volume that is attached to this node, if it is not mounted already: the mounts of some drivers vanish when the
-   * driver is started again. The result is the folder, or the device, that tasks can use.
+   * Mounts a volume that is attached to this node, if it is not mounted already: the mounts of some plugins vanish when the
+   * plugin is started again. The result is the folder, or the device, that tasks can use.
    *
-   * @param secrets by the keys that the driver knows
+   * @param secrets by the keys that the plugin knows
    */
   CompletableFuture<Path> mount(VolumeAssignment volume, Map<String, String> secrets);
 
-  /** Takes back all that {@link #mount} did, or began. */
+  /** Undoes {@link #mount}, even if that did not finish. */
   CompletableFuture<Void> unmount(VolumeAssignment volume);
 
-  /** Calls the controller of a driver. Fails if the driver does not exist; its own failure is an answer. */
+  /** Calls a plugin's controller. Fails if the plugin does not exist; the plugin's own error is an answer. */
   CompletableFuture<DriverAnswer> call(DriverCall call);
 
   @Override

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  * in a directory that all tasks of the node share.
  *
  * @param files runs work on files, which may block
- * @param confirmed the ids of the volumes that the driver has mounted since it last started; thread-safe
+ * @param confirmed the ids of the volumes that the plugin has mounted since it last started; thread-safe
  */
 record VolumeMounts(DriverEndpoint endpoint, Driver driver, Executor files, Set<String> confirmed) {
 
@@ -58,7 +58,7 @@ record VolumeMounts(DriverEndpoint endpoint, Driver driver, Executor files, Set<
   }
 
   /**
-   * A mount by FUSE dies with its driver, and stays listed. Drivers repair it when they are asked again. If that fails, the
+   * A mount by FUSE dies with its plugin, and stays listed. Plugins repair it when they are asked again. If that fails, the
    * mount may still be good.
    */
   private CompletableFuture<Path> confirm(VolumeAssignment volume, Map<String, String> secrets) {
@@ -107,7 +107,7 @@ record VolumeMounts(DriverEndpoint endpoint, Driver driver, Executor files, Set<
         .putAllSecrets(secrets).putAllVolumeContext(volume.getVolumeContextMap()).build());
   }
 
-  /** A driver in a container may have mounted the volume where only the driver sees it. */
+  /** A plugin in a container may have mounted the volume where only the plugin sees it. */
   private Path usable(VolumeAssignment volume) {
     Path target = target(volume).node();
     if (!MountTable.isMounted(target)) {

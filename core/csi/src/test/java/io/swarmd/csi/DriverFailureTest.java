@@ -15,14 +15,14 @@ class DriverFailureTest {
   @EnumSource(value = Status.Code.class, names = {
       "UNAVAILABLE", "DEADLINE_EXCEEDED", "ABORTED", "INTERNAL", "RESOURCE_EXHAUSTED", "FAILED_PRECONDITION", "NOT_FOUND"})
   void theSameCallMaySucceedLater(Status.Code code) {
-    assertThat(DriverFailure.isPassing(code.toStatus().asRuntimeException())).isTrue();
+    assertThat(DriverFailure.isTransient(code.toStatus().asRuntimeException())).isTrue();
   }
 
   @ParameterizedTest
   @EnumSource(value = Status.Code.class, names = {
       "INVALID_ARGUMENT", "ALREADY_EXISTS", "OUT_OF_RANGE", "UNIMPLEMENTED", "PERMISSION_DENIED", "UNAUTHENTICATED"})
   void theSameCallFailsAgain(Status.Code code) {
-    assertThat(DriverFailure.isPassing(code.toStatus().asRuntimeException())).isFalse();
+    assertThat(DriverFailure.isTransient(code.toStatus().asRuntimeException())).isFalse();
   }
 
   @ParameterizedTest

@@ -219,7 +219,7 @@ class NodeDriversTest {
     assertThatThrownBy(() -> drivers.mount(DATA, Map.of()).join())
         .satisfies(failure -> assertThat(DriverFailure.reason(failure))
             .isEqualTo("the driver does not run on this node"))
-        .satisfies(failure -> assertThat(DriverFailure.isPassing(failure)).isTrue());
+        .satisfies(failure -> assertThat(DriverFailure.isTransient(failure)).isTrue());
   }
 
   @Test

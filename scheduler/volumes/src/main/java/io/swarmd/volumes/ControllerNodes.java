@@ -19,18 +19,18 @@ final class ControllerNodes {
 
   private ControllerNodes() {}
 
-  /** Whether managers can call the controller of this driver there. */
+  /** Whether managers can call this plugin's controller on the node. */
   static boolean has(Node node, String driver) {
     return node.getDescription().getCsiControllersList().stream().anyMatch(name -> DriverName.isSame(name, driver));
   }
 
-  /** Whether a node has it that has not come back since the leader changed. */
+  /** Whether the plugin is on a node that has not reconnected since the leader changed. */
   static boolean isExpected(String driver, StoreView view) {
     return view.all(Table.NODE).stream()
         .anyMatch(node -> node.getStatus().getState() == NodeStatus.State.UNKNOWN && has(node, driver));
   }
 
-  /** @param failures how often the step has failed; another node may fare better */
+  /** @param failures how often the step has failed; a retry may use another node */
   static Optional<String> of(VolumeStep step, Volume volume, int failures, StoreView view) {
     List<Topology> places = volume.getVolumeInfo().getAccessibleTopologyCount() > 0
         ? volume.getVolumeInfo().getAccessibleTopologyList()

@@ -15,12 +15,12 @@ public interface DriverControllers {
       Status.UNAVAILABLE.withDescription("this cluster has no CSI plugins").asRuntimeException());
 
   /**
-   * Has a node call the controller of one of its drivers. Does not block. A failure of the driver is an answer. If the node
+   * Has a node call the controller of one of its plugins. Does not block. A failure of the plugin is an answer. If the node
    * cannot be reached, the future fails as a call by gRPC does.
    */
   CompletableFuture<DriverAnswer> call(String nodeId, DriverCall call);
 
-  /** The same for a manager while it leads. A late call of one that was replaced could undo what its successor has done. */
+  /** Allows calls only while this manager leads. A former leader's late call could undo its successor's work. */
   default DriverControllers whileLeading(Store store) {
     return (nodeId, call) -> store.readBarrier().thenCompose(known -> store.leading().isPresent() ? call(nodeId, call)
         : CompletableFuture.failedFuture(Status.UNAVAILABLE.withDescription("another manager leads").asRuntimeException()));

@@ -10,7 +10,7 @@ import java.util.Set;
 /** Tracks each CSI plugin's capabilities and limits its concurrent calls. A plugin that hangs fills only its own queue. */
 final class DriverLoad {
 
-  /** Calls to one driver at the same time. */
+  /** The maximum number of concurrent calls to one plugin. */
   static final int MOST_CALLS = 20;
 
   private static final class Driver {
@@ -26,7 +26,7 @@ final class DriverLoad {
     return drivers.computeIfAbsent(name, first -> new Driver());
   }
 
-  /** Takes a place for a call. Returns false if there is none; the volume then waits for one. */
+  /** Takes a permit for a call. Returns false if there is none; the volume then waits for one. */
   boolean take(String driver, String volumeId) {
     Driver known = of(driver);
     if (known.calls >= MOST_CALLS) {
@@ -37,7 +37,7 @@ final class DriverLoad {
     return true;
   }
 
-  /** Frees a place, and returns the volume that has waited longest. */
+  /** Releases a permit, and returns the volume that has waited longest. */
   Optional<String> release(String driver) {
     Driver known = of(driver);
     known.calls--;
@@ -54,8 +54,8 @@ final class DriverLoad {
     of(driver).abilities = Optional.of(abilities);
   }
 
-  /** The driver may be another version now. */
-  void forgetAbilities(String driver) {
+  /** The plugin may have been upgraded. */
+  void forgetCapabilities(String driver) {
     of(driver).abilities = Optional.empty();
   }
 

@@ -34,7 +34,7 @@ final class PublishStatusRules {
         .map(VolumePublishStatus::getNodeId).filter(node -> !isUsed(volume.getId(), node, view)).toList();
   }
 
-  /** A task that a manager has rejected uses its volumes until its node says that it has ended: Docker Engines would not wait. */
+  /** A task that a manager rejected uses its volumes until its node reports its end: Docker Engines would not wait. */
   private static boolean isUsed(String volumeId, String nodeId, StoreView view) {
     return view.find(Index.TASK_BY_VOLUME, volumeId).stream().anyMatch(task ->
         task.getNodeId().equals(nodeId) && (TaskStates.onAgent(task) || TaskStates.unconfirmed(task)));
@@ -59,7 +59,7 @@ final class PublishStatusRules {
             && RequestedVolume.of(task.getSpec()).stream().anyMatch(mount -> mount.wanted().includes(volume.getSpec())));
   }
 
-  /** Takes the volume off the node, which unmounts it first if it had it. Fails if a task has come meanwhile. */
+  /** Unpublishes the volume from the node, which unmounts it first. Fails if a new task uses it by then. */
   static Unit free(String volumeId, String nodeId) {
     return Unit.of(volumeId,
         new Unit.Require("no task on the node uses the volume", head -> !isUsed(volumeId, nodeId, head)),
@@ -70,7 +70,7 @@ final class PublishStatusRules {
             .orElse(now))));
   }
 
-  /** The volume with what is known of its nodes; the same object if all of it is noted. */
+  /** Adds what is known of the volume's nodes. Returns the same object if nothing changes. */
   static Volume noted(Volume volume, StoreView view) {
     List<VolumePublishStatus> noted =
         volume.getPublishStatusList().stream().map(status -> noted(status, volume, view)).toList();

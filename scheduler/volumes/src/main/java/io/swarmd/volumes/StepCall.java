@@ -34,11 +34,11 @@ import java.util.function.Function;
 /**
  * The CSI request for a step. Every call may be retried, because plugins identify a volume by its name.
  *
- * @param result reads the answer; throws the driver's failure
+ * @param result reads the answer; throws the plugin's failure
  */
 record StepCall(DriverCall call, Function<DriverAnswer, StepResult> result) {
 
-  /** The result of a step that needs no call, as the driver has nothing to do for it. */
+  /** The result of a step that needs no call, because the plugin has nothing to do for it. */
   static Optional<StepResult> withoutCall(VolumeStep step, Volume volume, Controller controller) {
     return switch (step) {
       case VolumeStep.Create create -> controller.creates() ? Optional.empty()
@@ -51,7 +51,7 @@ record StepCall(DriverCall call, Function<DriverAnswer, StepResult> result) {
     };
   }
 
-  /** @throws io.grpc.StatusRuntimeException if something that the driver needs is missing */
+  /** @throws io.grpc.StatusRuntimeException if something that the plugin needs is missing */
   static StepCall of(VolumeStep step, Volume volume, StoreView view) {
     Map<String, String> secrets = secrets(volume, view);
     VolumeSpec spec = volume.getSpec();

@@ -121,7 +121,7 @@ public final class VolumeLoop extends Reconciler<String> {
     return volumes.computeIfAbsent(volumeId, first -> new VolumeProgress());
   }
 
-  /** A node may bring a driver that volumes wait for, or have unmounted its volumes for good. */
+  /** A node may add a plugin that volumes wait for, or may have unmounted its volumes permanently. */
   private void nodeChanged(Node node, Change<?> change, StoreView after) {
     Node before = change instanceof Change.Updated<?> updated ? (Node) updated.old() : Node.getDefaultInstance();
     boolean sameDrivers = node.getDescription().getCsiControllersList().equals(before.getDescription().getCsiControllersList())
@@ -136,7 +136,7 @@ public final class VolumeLoop extends Reconciler<String> {
       return;
     }
     if (!sameDrivers) {
-      touched.forEach(drivers::forgetAbilities);
+      touched.forEach(drivers::forgetCapabilities);
     }
     after.all(Table.VOLUME).stream().filter(volume -> touched.contains(driverOf(volume))).forEach(this::tryAgain);
   }
@@ -182,7 +182,7 @@ public final class VolumeLoop extends Reconciler<String> {
     }
   }
 
-  /** A driver without a controller neither makes volumes nor attaches them. */
+  /** A plugin without a controller neither creates nor attaches volumes. */
   private static Controller abilities(DriverAnswer answer) {
     return answer.getCode() == Status.Code.UNIMPLEMENTED.value() ? Controller.NONE
         : Controller.of(ControllerCalls.answer(ControllerGrpc.getControllerGetCapabilitiesMethod(), answer));
@@ -228,10 +228,10 @@ public final class VolumeLoop extends Reconciler<String> {
     enqueue(volume.getId());
   }
 
-  /** What can be written without the driver. */
+  /** The changes that need no CSI call. */
   private Optional<Unit> upkeep(Volume volume, VolumeProgress progress, StoreView view, Instant now) {
     if (volume.getPendingDelete() && !volume.hasVolumeInfo()) {
-      // The driver was never asked to make it.
+      // The plugin was never asked to make it.
       return Optional.of(StepResult.delete(volume));
     }
     Volume noted = PublishStatusRules.noted(volume, view);

@@ -13,15 +13,15 @@ import java.util.Set;
 /** Tracks the CSI calls of one volume: the call in flight, the result that is not written yet, and the failed steps. */
 final class VolumeProgress {
 
-  /** Longer than nodes let a driver work. */
+  /** Longer than the timeout of CSI calls on nodes. */
   private static final Duration CALL_LIMIT = Duration.ofMinutes(3);
-  /** After this time no call of a former leader is still on its way to a driver. */
+  /** After this time, no call of a former leader can still reach a plugin. */
   static final Duration OLD_CALLS = Duration.ofSeconds(30);
 
   /**
    * A call under way.
    *
-   * @param call empty while the driver is asked what it can do at all
+   * @param call empty while the plugin is asked what it can do at all
    */
   record Running(VolumeStep step, String driver, Optional<StepCall> call, Instant limit) {
 
@@ -40,19 +40,19 @@ final class VolumeProgress {
   private final Map<VolumeStep, Trouble> troubles = new HashMap<>();
   /** By node: since when no task uses the volume there. */
   private final Map<String, Instant> unusedSince = new HashMap<>();
-  /** What a former leader may have asked of the driver, and until when the opposite may not be asked. */
+  /** The steps that a former leader may have started. Their opposites must wait until those calls have expired. */
   private Set<VolumeStep> inherited = Set.of();
   private Instant inheritedUntil = Instant.MIN;
   private Optional<Running> running = Optional.empty();
   private Optional<StepResult> result = Optional.empty();
-  /** Whether the unit in flight is that of the result. */
+  /** Whether the unit in flight writes the result. */
   private boolean isWriting;
 
   Optional<Running> running() {
     return running;
   }
 
-  /** Whether the call was not given up. */
+  /** Whether the call was not abandoned. */
   boolean isRunning(Running call) {
     return running.filter(known -> known == call).isPresent();
   }
@@ -61,7 +61,7 @@ final class VolumeProgress {
     running = Optional.of(call);
   }
 
-  /** The call under way is answered, or given up. */
+  /** Ends the call in flight, which was answered or abandoned. */
   void end() {
     running = Optional.empty();
   }
@@ -89,13 +89,13 @@ final class VolumeProgress {
     isWriting = false;
   }
 
-  /** A volume that stays attached blocks its next node, so detaching it is always tried again. */
+  /** A volume that stays attached blocks its next node, so a failed detach is always retried. */
   void failed(VolumeStep step, String driver, Throwable failure, Instant now) {
-    boolean isPassing = DriverFailure.isPassing(failure) || step instanceof VolumeStep.Detach;
+    boolean isTransient = DriverFailure.isTransient(failure) || step instanceof VolumeStep.Detach;
     int failures = failures(step) + 1;
     troubles.put(step, new Trouble(failures,
-        isPassing ? Optional.of(now.plus(DriverFailure.pause(failures))) : Optional.empty()));
-    result = Optional.of(new StepResult.Failed(step, text(step, driver, DriverFailure.reason(failure)), !isPassing));
+        isTransient ? Optional.of(now.plus(DriverFailure.pause(failures))) : Optional.empty()));
+    result = Optional.of(new StepResult.Failed(step, text(step, driver, DriverFailure.reason(failure)), !isTransient));
   }
 
   private static String text(VolumeStep step, String driver, String reason) {
@@ -126,7 +126,7 @@ final class VolumeProgress {
   }
 
   /**
-   * Notes what a former leader may have begun. The opposite of such a call, made at once, might reach the driver first, and a
+   * Notes what a former leader may have begun. The opposite of such a call, made at once, might reach the plugin first, and a
    * volume be attached to two nodes. To repeat the call does no harm.
    */
   void inherit(Collection<VolumeStep> begun, Instant now) {
@@ -134,12 +134,12 @@ final class VolumeProgress {
     inheritedUntil = now.plus(OLD_CALLS);
   }
 
-  /** Forgets failures of steps that are not to be done any more. */
+  /** Forgets failures of steps that are no longer needed. */
   void keepOnly(Collection<VolumeStep> steps) {
     troubles.keySet().retainAll(steps);
   }
 
-  /** Something has changed, so that all steps are worth a try. */
+  /** Allows all steps to be retried, because something has changed. */
   void tryAgain() {
     troubles.clear();
   }
@@ -153,7 +153,7 @@ final class VolumeProgress {
     unusedSince.keySet().retainAll(nodes);
   }
 
-  /** Calls under way and their results stay: the driver does not know that the loop begins anew. */
+  /** Calls in flight and their results are kept: the plugin does not know that the loop restarts. */
   void restart(Instant now) {
     troubles.clear();
     unusedSince.clear();

@@ -32,7 +32,7 @@ sealed interface VolumeStep {
     };
   }
 
-  /** What undoes the step. */
+  /** The step that undoes this one. */
   default VolumeStep opposite() {
     return switch (this) {
       case Create create -> new Delete();
@@ -42,7 +42,7 @@ sealed interface VolumeStep {
     };
   }
 
-  /** All that is to be done now; the order matters. */
+  /** The steps that are needed now, in the order in which they must run. */
   static List<VolumeStep> of(Volume volume, StoreView view) {
     if (!VolumeStates.isCreated(volume)) {
       return List.of(new Create());

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** Runs the installed {@code docker}, which finds its Engine, credentials and builder from the user's settings. */
 public final class DockerProgram {
 
-  /** What {@code docker} looks at beside its configuration. */
+  /** The environment variables that {@code docker} reads besides its configuration. */
   private static final List<String> SETTINGS = List.of("DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_CONFIG", "DOCKER_CERT_PATH",
       "DOCKER_TLS", "DOCKER_TLS_VERIFY", "DOCKER_API_VERSION", "DOCKER_BUILDKIT", "BUILDX_BUILDER", "HOME", "PATH");
 

@@ -26,7 +26,7 @@ public final class RegistryImages {
   /** @param platforms that the image was made for */
   public record RegistryImage(String digest, List<Platform> platforms) {}
 
-  /** Why nobody knows an image. */
+  /** The image could not be resolved; the message says why. */
   public static final class UnknownImageException extends Exception {
 
     private static final long serialVersionUID = 1;
@@ -90,7 +90,7 @@ public final class RegistryImages {
         .setOs(text(platform, "os")).setArchitecture(architecture(text(platform, "architecture"))).build()).toList());
   }
 
-  /** Nodes report variants of ARM in several ways, so that docker does not name it. */
+  /** Nodes report ARM variants in several ways, so docker omits this architecture. */
   private static String architecture(String name) {
     return name.toLowerCase(Locale.ROOT).equals("arm") ? "" : name;
   }

@@ -50,7 +50,7 @@ final class RolloutDetails {
     NextSteps.of(service).forEach(in.out()::println);
   }
 
-  /** By task id. The rest is worth showing while no leader answers. */
+  /** By task id. The other details are still shown while no leader answers. */
   private static Map<String, CountedRequests> requests(Invocation in, Service service) {
     try {
       return in.usage().listUsage(ListUsageRequest.newBuilder().setServiceId(service.getId()).setTasks(true).build())

@@ -78,7 +78,7 @@ record ClusterVolume(Project project, String key, Volume volume, List<Problem> p
         Stream.concat(Stream.of("volumes", key, ATTRIBUTE), path.stream()).toArray(String[]::new)));
   }
 
-  /** An object within the attribute. Nobody has checked its types before. */
+  /** An object within the attribute. Its types have not been validated yet. */
   private final class Part {
 
     private final List<String> path;

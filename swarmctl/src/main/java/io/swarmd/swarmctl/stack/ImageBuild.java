@@ -28,14 +28,14 @@ record ImageBuild(Project project, Service service, Build build, UnaryOperator<S
 
   private static final String SERVICE = "service:";
 
-  /** Whether there is something to build. People who only run a program often have its Compose file alone. */
+  /** Whether the build context exists. People who only run a program often have just its Compose file. */
   static boolean isSourceHere(Build build) {
     Path folder = Path.of(build.context());
     return !folder.isAbsolute() || Files.isDirectory(folder)
         && (build.dockerfileInline().isPresent() || Files.exists(folder.resolve(build.dockerfile().orElse("Dockerfile"))));
   }
 
-  /** @param name that the image gets, beside those in the file */
+  /** @param name the image's tag, in addition to those in the file */
   void run(DockerProgram docker, String name, boolean quiet) {
     List<String> command = new ArrayList<>(List.of("build", "--tag", name));
     if (quiet) {

@@ -29,7 +29,7 @@ final class ServiceImages {
 
   private static final int SHORT_ID = 12;
   private static final String HASH = "sha256:";
-  /** For tasks without an image: they run what is on their machine. */
+  /** For tasks without an image: they run a program of their node. */
   private static final String THIS_MACHINE = "host:latest";
 
   private final Invocation in;
@@ -87,7 +87,7 @@ final class ServiceImages {
     return spec.getAnnotations().getLabelsOrDefault(ServiceTranslation.IMAGE_LABEL, "");
   }
 
-  /** Platforms that the file names stay. */
+  /** Platforms that the file sets are kept. */
   private static ServiceSpec with(ServiceSpec wanted, String image, List<Platform> platforms) {
     ServiceSpec.Builder spec = wanted.toBuilder();
     spec.getTaskBuilder().getContainerBuilder().setImage(image);
@@ -128,7 +128,7 @@ final class ServiceImages {
     return spec.build();
   }
 
-  /** Names an image of the Engine after its id. */
+  /** Tags a local image with its id. */
   private String local(Service service) {
     String known = local.get(service.name());
     if (known != null) {

@@ -50,9 +50,9 @@ import java.util.stream.Stream;
  */
 record ServiceTranslation(Project project, Service service, List<Problem> problems) {
 
-  /** What the file calls the image; the spec may have its digest. */
+  /** The image's name in the file; the spec may add a digest. */
   static final String IMAGE_LABEL = "com.docker.stack.image";
-  /** Networks that every node has. Services have no names there. */
+  /** Networks that exist on every node. Services have no aliases in them. */
   private static final Set<String> OF_NODES = Set.of("host", "bridge", "none", "default");
   private static final double NANO = 1e9;
 
@@ -294,7 +294,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     };
   }
 
-  /** Whether another service starts when this one has ended. Then it is a job, as others would run for ever. */
+  /** Whether another service waits for this one to complete. Then it is a job, as other services never complete. */
   private boolean isAwaited() {
     return service.deploy().mode().isEmpty() && project.services().values().stream()
         .map(other -> other.dependsOn().get(service.name()))

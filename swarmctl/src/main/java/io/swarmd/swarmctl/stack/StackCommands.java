@@ -96,7 +96,7 @@ public final class StackCommands {
     return List.of(FILES, PROFILES, ENV_FILES);
   }
 
-  /** The objects that a deploy of the command line's stack would make or change. */
+  /** Returns the objects that a deploy of this stack would create or update. */
   public static TestDeploymentRequest specs(Invocation in) {
     return ComposeFiles.specs(in);
   }

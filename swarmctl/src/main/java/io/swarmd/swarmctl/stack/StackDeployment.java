@@ -119,7 +119,7 @@ final class StackDeployment {
     return specs.build();
   }
 
-  /** A member's deploy would stop at its first refusal, with half of the stack made. */
+  /** Checks first: a member's deploy would otherwise stop at the first rejection, with half of the stack created. */
   private void refuseForbidden() {
     List<TestedObject> tested;
     try {
@@ -263,7 +263,7 @@ final class StackDeployment {
     in.err().println("Warning: " + warning);
   }
 
-  /** What lies beside the Compose file is on this machine, and the tasks may run on others. */
+  /** Paths next to the Compose file exist on this machine only, and the tasks may run on others. */
   private void warnOfLocalPaths() {
     List<Problem> local = new ArrayList<>();
     project.services().values().forEach(service -> {
@@ -306,7 +306,7 @@ final class StackDeployment {
     return used;
   }
 
-  /** Makes those that services use. Existing ones never change. */
+  /** Creates the networks that services use. Existing ones never change. */
   private void createNetworks() {
     for (String key : usedNetworks()) {
       Network network = project.networks().get(key);
@@ -318,7 +318,7 @@ final class StackDeployment {
     }
   }
 
-  /** Files for one machine often name its driver {@code bridge}; on a cluster the same is an overlay network. */
+  /** Files for a single machine often use the driver {@code bridge}; on a cluster that becomes an overlay network. */
   private NetworkSpec spec(Network network) {
     NetworkSpec.Builder spec = NetworkSpec.newBuilder().setAnnotations(annotations(network.name(), network.labels()))
         .setInternal(network.internal()).setAttachable(network.attachable()).setIpv6Enabled(network.enableIpv6().orElse(false));
@@ -333,7 +333,7 @@ final class StackDeployment {
     return spec.build();
   }
 
-  /** Existing ones never change, nor do they go with the stack: they have the users' data. */
+  /** Existing volumes never change, and are not removed with the stack: they hold users' data. */
   private void createVolumes(List<VolumeSpec> wanted) {
     if (wanted.isEmpty()) {
       return;
@@ -346,7 +346,7 @@ final class StackDeployment {
     });
   }
 
-  /** Creates a secret or config, or gives it the data of now. */
+  /** Creates a secret or config, or updates its data. */
   private void put(FileObject object, ByteString data) {
     if (object.external()) {
       return;
@@ -443,7 +443,7 @@ final class StackDeployment {
     return with.build();
   }
 
-  /** Keeps what no file says: a login, and how often tasks were replaced. */
+  /** Keeps what no file sets: registry credentials, and the force-update counter. */
   private static ServiceSpec kept(ServiceSpec wanted, ServiceSpec stored) {
     ServiceSpec.Builder spec = wanted.toBuilder();
     spec.getTaskBuilder().setForceUpdate(stored.getTask().getForceUpdate());

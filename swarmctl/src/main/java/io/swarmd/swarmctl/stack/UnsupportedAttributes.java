@@ -24,7 +24,7 @@ final class UnsupportedAttributes {
       "network_mode", "container_name", "links", "expose", "ports", "volumes", "networks", "pull_policy", "pull_refresh_after",
       "profiles", "develop", "attach", "build", "volumes_from");
   private static final String NOT_YET = "does not work on a cluster yet: remove it";
-  /** What to do in place of some attributes. */
+  /** The alternatives to suggest for some attributes. */
   private static final Map<String, String> ADVICE = advice();
 
   private UnsupportedAttributes() {}

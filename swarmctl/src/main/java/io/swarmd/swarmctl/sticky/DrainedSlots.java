@@ -25,11 +25,11 @@ public final class DrainedSlots {
 
   private static final Duration LOOK = Duration.ofMillis(500);
   /** A slot is without a task, or has an outdated error, for a moment while its task is replaced. */
-  private static final int LOOKS_UNTIL_STUCK = 4;
+  private static final int POLLS_UNTIL_STUCK = 4;
 
   private final Invocation in;
   private final String nodeId;
-  /** The last line of each slot that had its data on the node. */
+  /** The last line printed for each slot that had its data on the node. */
   private final Map<String, String> said = new HashMap<>();
   private final Map<String, Integer> stuckLooks = new HashMap<>();
   private final Set<String> left = new LinkedHashSet<>();
@@ -56,7 +56,7 @@ public final class DrainedSlots {
     if (said.isEmpty()) {
       return;
     }
-    while (look() && !in.on(DETACH.name())) {
+    while (poll() && !in.on(DETACH.name())) {
       in.sleep(LOOK);
       if (!NodeFitness.drained(in.control().getNode(GetNodeRequest.newBuilder().setNodeId(nodeId).build()).getNode())) {
         throw new CommandException("the node is not drained any more");
@@ -69,21 +69,21 @@ public final class DrainedSlots {
   }
 
   /** Returns whether a move is under way. */
-  private boolean look() {
+  private boolean poll() {
     left.clear();
     boolean underWay = false;
     for (Service service : services()) {
       for (ShownHome shown : homes(service)) {
         String name = StickySlots.name(service, shown);
         if (said.containsKey(name)) {
-          underWay |= look(name, shown, Sticky.of(service.getSpec()));
+          underWay |= poll(name, shown, Sticky.of(service.getSpec()));
         }
       }
     }
     return underWay;
   }
 
-  private boolean look(String name, ShownHome shown, Sticky mode) {
+  private boolean poll(String name, ShownHome shown, Sticky mode) {
     if (!isHere(shown)) {
       say(name, "has its data on " + shown.node() + " now");
       return false;
@@ -95,7 +95,7 @@ public final class DrainedSlots {
     }
     left.add(name);
     if (shown.use() == Use.IDLE || shown.use() == Use.WAITING) {
-      boolean stuck = stuckLooks.merge(name, 1, Integer::sum) >= LOOKS_UNTIL_STUCK || in.on(DETACH.name());
+      boolean stuck = stuckLooks.merge(name, 1, Integer::sum) >= POLLS_UNTIL_STUCK || in.on(DETACH.name());
       if (stuck) {
         say(name, shown.use() == Use.IDLE ? idle : shown.text());
       }

@@ -122,7 +122,7 @@ public final class TopCommands {
         });
   }
 
-  /** Each target of a service that is scaled by load, with what a task uses as that target counts it. */
+  /** Formats each target of an autoscaled service, with the current usage in the same unit. */
   private static String targets(Row<Service> row) {
     ServiceSpec spec = row.object.getSpec();
     return Scaling.of(spec).map(scaling -> scaling.targets().stream().map(target -> {
@@ -177,7 +177,7 @@ public final class TopCommands {
     listing.show(in, () -> rows.get().stream().sorted(order).toList(), shown -> explainGaps(in, shown));
   }
 
-  /** Says why metrics are missing, also for a part: a sum without some of its tasks looks like a whole one. */
+  /** Explains missing metrics, even if only some are missing: a partial sum looks like a complete one. */
   private static <T> void explainGaps(Invocation in, List<Row<T>> rows) {
     long missing = rows.stream().mapToLong(row -> Math.max(0, row.tasks - row.usage.getTasks())).sum();
     if (rows.stream().noneMatch(row -> row.usage.getTasks() > 0)) {
@@ -231,7 +231,7 @@ public final class TopCommands {
     }
   }
 
-  /** What the leader left out has only its id. */
+  /** An object that the leader omitted gets an entry with only its id. */
   private static Function<String, UsageOf> byId(List<UsageOf> metrics) {
     Map<String, UsageOf> known = metrics.stream().collect(Collectors.toMap(UsageOf::getId, usage -> usage));
     return id -> known.getOrDefault(id, UsageOf.newBuilder().setId(id).build());

@@ -32,7 +32,7 @@ final class UsageFormat {
         : used + " of " + BigDecimal.valueOf(mostNanoCpus, PERCENT_DIGITS).stripTrailingZeros().toPlainString() + "%";
   }
 
-  /** Takes what may be used in bytes; 0 for no limit. */
+  /** @param mostBytes the limit; 0 for none */
   static String memory(UsageRates use, long mostBytes) {
     String used = use.hasMemoryBytes() ? Amounts.bytes(use.getMemoryBytes()) : NONE;
     return mostBytes == 0 ? used : used + " of " + Amounts.bytes(mostBytes);

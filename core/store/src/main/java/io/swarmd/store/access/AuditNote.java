@@ -56,7 +56,7 @@ public record AuditNote(AuditEvent event, Instant at) {
     tx.delete(Table.EXTENSION, ID);
   }
 
-  /** Whether the change is half of a note, which users are not shown. */
+  /** Whether the change creates or deletes a note. Users do not see such changes. */
   public static boolean isPart(Change<?> change) {
     return change.table() == Table.EXTENSION && change.id().equals(ID);
   }

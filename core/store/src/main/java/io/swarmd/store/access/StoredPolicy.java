@@ -34,7 +34,7 @@ public final class StoredPolicy {
     return user.isEmpty() ? Rights.EVERYTHING : Rights.of(user, in(view));
   }
 
-  /** The state as the user sees it by its own policy. */
+  /** The state as the user sees it, under the policy that this state contains. */
   public StoreView visibleTo(Optional<User> user, StoreView view) {
     return VisibleObjects.of(view, rightsOf(user, view));
   }

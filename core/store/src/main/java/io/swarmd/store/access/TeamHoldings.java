@@ -24,7 +24,7 @@ public final class TeamHoldings {
 
   private static final long USUAL_BYTES = 64L << 20;
   private static final long USUAL_ADDRESSES = 1 << 18;
-  /** Each object costs indexes, too. */
+  /** Even a small object costs memory in indexes. */
   private static final int LEAST_BYTES = 1024;
   private static final int USUAL_PREFIX = 24;
   private static final String USUAL_POOL = "10.0.0.0/8";
@@ -85,7 +85,7 @@ public final class TeamHoldings {
     return policy.message().getTeamsCount() > 1 ? Math.min(USUAL_ADDRESSES, size(pools.stream()) / 2) : USUAL_ADDRESSES;
   }
 
-  /** A network counts at least as one whose subnet the managers choose. */
+  /** A network counts as at least the size of an automatic subnet. */
   private static long addresses(Network network, Cluster cluster) {
     long usual = 1L << (Integer.SIZE - (cluster.getSubnetSize() > 0 ? cluster.getSubnetSize() : USUAL_PREFIX));
     return Math.max(usual, size(network.getSpec().getIpam().getConfigsList().stream().map(IPAMConfig::getSubnet)));

@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 /** Finds the team that owns a task, the nodes that it may run on, and the quota usage of teams (teams sheet, section 7). Pure. */
 public final class Teams {
 
-  /** Only saves parsing: answers depend on the state alone. */
+  /** Only a cache for parsing: results depend on the state alone. */
   private static final StoredPolicy STORED = new StoredPolicy();
 
   private Teams() {}
@@ -50,7 +50,7 @@ public final class Teams {
     return policy(view).flatMap(policy -> policy.ownerOf(service.getSpec().getAnnotations()));
   }
 
-  /** A task follows its service. Once that is removed, the labels that the task was made with count. */
+  /** A task belongs to its service's team. If the service is removed, the task's own labels decide. */
   public static Optional<Team> of(Task task, StoreView view) {
     return task.getServiceId().isEmpty() ? Optional.empty() : policy(view).flatMap(policy -> policy.ownerOf(
         view.get(Table.SERVICE, task.getServiceId()).map(service -> service.getSpec().getAnnotations())
@@ -80,7 +80,7 @@ public final class Teams {
     return of(service, view).map(TeamNodes::constraints).orElse(List.of());
   }
 
-  /** What each team uses now, by name in the order of the policy. Reads all tasks, unless there is no policy. */
+  /** Each team's quota usage, by name in policy order. Reads all tasks, unless there is no policy. */
   public static Map<String, QuotaUse> uses(StoreView view) {
     Map<String, QuotaUse> uses = new LinkedHashMap<>();
     policy(view).ifPresent(policy -> {
@@ -95,7 +95,7 @@ public final class Teams {
     return uses;
   }
 
-  /** What some of the team's services use. Reads the tasks of these only. */
+  /** The quota usage of some of the team's services. Reads only their tasks. */
   public static QuotaUse use(Team team, Predicate<Service> services, StoreView view) {
     return sum(view.all(Table.SERVICE).stream().filter(services)
         .filter(service -> of(service, view).filter(owner -> owner.getName().equals(team.getName())).isPresent())

@@ -53,13 +53,13 @@ public final class VisibleObjects implements StoreView {
     return rights.admin() ? state : new VisibleObjects(state, rights);
   }
 
-  /** What a view leaves out, for rules that compare with all objects. Their answers must not name these. */
+  /** The objects that a view hides, for checks against all objects. Error messages must not name them. */
   public static <T extends Message> List<T> hidden(StoreView view, Index<T> index, String key) {
     return view instanceof VisibleObjects visible
         ? visible.state.find(index, key).stream().filter(object -> !visible.sees(object)).toList() : List.of();
   }
 
-  /** The name and labels that say whose an object is. Tasks and resources follow their service. */
+  /** The name and labels that determine an object's owner. Tasks and resources use those of their service. */
   public Annotations annotations(Message object) {
     return switch (object) {
       case Service service -> service.getSpec().getAnnotations();
@@ -77,7 +77,7 @@ public final class VisibleObjects implements StoreView {
     return state.get(Table.SERVICE, id).map(this::annotations);
   }
 
-  /** The service that managers keep the resource for. Callers cannot choose ids, so none of their resources passes for one. */
+  /** The service that managers keep the resource for. Callers cannot choose ids, so they cannot forge such a resource. */
   private static Optional<String> serviceId(Resource resource) {
     return isHistory(resource) ? Optional.of(resource.getId())
         : ExecRuns.serviceId(resource).or(() -> SlotHome.of(resource).map(SlotHome::serviceId));
@@ -125,7 +125,7 @@ public final class VisibleObjects implements StoreView {
     return names.stream().anyMatch(annotations(object).getName()::equalsIgnoreCase);
   }
 
-  /** What the caller gets of an object; empty if it is hidden. */
+  /** Returns the object as the caller may see it; empty if it is hidden. */
   @SuppressWarnings("unchecked")
   public <T extends Message> Optional<T> shown(T object) {
     if (owns(object)) {

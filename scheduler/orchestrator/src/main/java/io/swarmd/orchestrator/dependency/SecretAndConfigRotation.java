@@ -40,20 +40,20 @@ import java.util.stream.Stream;
  */
 public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRotation.Key> {
 
-  /** A client that deploys a stack changes one object after the other. Services get all of them once no more comes. */
+  /** A stack deploy changes objects one by one. Services get all changes together after this quiet time. */
   static final Duration QUIET = Duration.ofSeconds(1);
-  /** A task that ended may get a replacement that needs the same. */
+  /** A task that ended may get a replacement that needs the same object. */
   static final Duration REPLACEMENT = Duration.ofSeconds(10);
-  /** Whatever still comes, services wait no longer. */
+  /** Services wait no longer than this, even if changes keep coming. */
   static final Duration LONGEST = Duration.ofSeconds(10);
 
-  /** What to do for a former object. */
+  /** The work to do for an old version. */
   sealed interface Key {
 
-    /** Replace it in what no client updates. */
+    /** Replaces it in the objects that no client updates. */
     record Replace(String id) implements Key {}
 
-    /** Delete it, if nothing needs it. */
+    /** Deletes it if nothing uses it. */
     record Delete(String id) implements Key {}
   }
 
@@ -210,7 +210,7 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
 
     private Users() {}
 
-    /** The service with the present objects; empty when it stays as it is. */
+    /** Returns the service with the current versions; empty if nothing changes. */
     static Optional<Service> updated(Service service, StoreView view) {
       Optional<String> stack = Optional.of(Stack.of(service.getSpec().getAnnotations())).filter(name -> !name.isEmpty());
       Predicate<Message> mayUse = usableBy(service.getSpec().getAnnotations(), view);
@@ -229,7 +229,7 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
           .map(changed -> SpecChange.byManagers(service, changed));
     }
 
-    /** What belongs to a team gets new data only of what the team owns or is allowed (teams sheet, 2.3). */
+    /** A team's object gets new data only from objects that the team owns or may use (teams sheet, 2.3). */
     private static Predicate<Message> usableBy(Annotations user, StoreView view) {
       Optional<Policy> policy = view.get(Table.RESOURCE, Policy.ID).map(Policy::of);
       Optional<Team> team = policy.flatMap(rules -> rules.ownerOf(user));

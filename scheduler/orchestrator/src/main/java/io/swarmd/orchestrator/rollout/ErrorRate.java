@@ -17,7 +17,7 @@ final class ErrorRate {
 
   private static final int LEAST_REQUESTS = 100;
   private static final double MARGIN = 0.01;
-  /** Keeps a difference of exactly one point from counting through rounding. */
+  /** Keeps rounding errors from turning a difference of exactly one point into a failure. */
   private static final double ROUNDING = 1e-9;
   private static final Counts NOTHING = new Counts(0, 0);
 
@@ -73,7 +73,7 @@ final class ErrorRate {
         100 * share(ofTrial), ofTrial.all(), 100 * share(ofOthers), ofOthers.all()));
   }
 
-  /** Why nobody can say yet that the new version is not worse. */
+  /** Explains why the new version cannot be judged yet. */
   Optional<String> doubt() {
     return silent.or(() -> ofTrial.all() >= LEAST_REQUESTS ? Optional.empty()
         : Optional.of("it has had fewer than " + LEAST_REQUESTS + " requests"));

@@ -39,22 +39,22 @@ import java.util.TreeMap;
  */
 public final class Rollouts extends Reconciler<String> {
 
-  /** Tasks of a service often change together. They are looked at together. */
+  /** A service's tasks often change together. This delay lets one reconcile handle them all. */
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final Duration BETWEEN_READINGS = Duration.ofSeconds(5);
-  /** The first counters of a task take a while, so the status does not mention them before. */
+  /** A task's first counters take a while, so the status does not mention them before this time. */
   private static final Duration FIRST_COUNTERS = Duration.ofSeconds(30);
 
   private final RequestCounts counts;
-  /** The services that have a trial or keep an old set. */
+  /** The services that are in a rollout or keep an old task set. */
   private final Map<String, Watch> watches = new TreeMap<>();
 
-  /** What this leader has seen of one trial, or of one kept set. */
+  /** This leader's state for one rollout or one kept task set. */
   private static final class Watch {
 
     private final List<Long> of;
     private final ErrorRate errors = new ErrorRate();
-    /** Since when all tasks on trial run, or the set is kept. */
+    /** Since when all new tasks have been running, or the old set has been kept. */
     private Optional<Instant> since = Optional.empty();
     private Instant nextReading = Instant.MIN;
     private Optional<String> failure = Optional.empty();
@@ -126,7 +126,7 @@ public final class Rollouts extends Reconciler<String> {
     }
   }
 
-  /** Only the change shows a failure: soon the task is replaced, and looks like one that managers stopped. */
+  /** Only the change shows a failure: the task is soon replaced, and then looks as if managers stopped it. */
   private void noteFailure(Task task, StoreView view) {
     Watch watch = watches.get(task.getServiceId());
     if (watch.failure.isEmpty() && TaskEnd.hasFailed(task, view)
@@ -162,7 +162,7 @@ public final class Rollouts extends Reconciler<String> {
         : service.toBuilder();
   }
 
-  /** If not, the service is looked at again at that time. */
+  /** Whether the time has come. If not, the service is enqueued for that time. */
   private boolean isOver(String serviceId, Instant end, Instant now) {
     if (now.isBefore(end)) {
       enqueueAt(serviceId, end);
@@ -210,7 +210,7 @@ public final class Rollouts extends Reconciler<String> {
     enqueueAt(service.getId(), watch.nextReading);
   }
 
-  /** All tasks on trial run. */
+  /** Handles a rollout whose new tasks all run. */
   private Service.Builder waiting(Service.Builder service, String text, RolloutPolicy policy, Watch watch, Instant now) {
     Instant since = watch.since(now);
     boolean due = policy.promoteAfter().filter(time -> isOver(service.getId(), since.plus(time), now)).isPresent();

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /** Applies the usual service plans to each group of slots that has its own version (orchestration sheet, 23.2). Pure. */
 public final class TaskSetPlans {
 
-  /** The plan for these tasks, if they were all of a service. */
+  /** Plans these tasks as if they were all of the service's tasks. */
   @FunctionalInterface
   public interface Planner {
     ReplicatedPlan of(long replicas, Collection<Task> tasks);
@@ -82,7 +82,7 @@ public final class TaskSetPlans {
     return planner.of(tasks.size(), tasks).keep().size();
   }
 
-  /** @param taken the slots of all sets; gets those that this set fills */
+  /** @param taken the slots of all sets; the slots that this set fills are added */
   private static ReplicatedPlan inFreeSlots(ReplicatedPlan plan, List<Task> own, Set<Long> taken) {
     Set<Long> ownSlots = own.stream().map(Task::getSlot).collect(Collectors.toSet());
     List<Long> create = new ArrayList<>();

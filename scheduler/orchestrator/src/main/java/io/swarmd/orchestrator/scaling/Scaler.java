@@ -42,24 +42,24 @@ import java.util.Optional;
  */
 public final class Scaler extends Reconciler<String> {
 
-  /** A rate takes two reports after the warm-up, and one may get lost. */
+  /** A rate needs two reports after the warm-up, and one may get lost. */
   private static final Duration SILENT_AFTER = ScalingRule.WARM_UP.plusSeconds(30);
-  /** Each write makes a client's update fail if it has read the service before. So another reason alone has to last. */
-  private static final int LOOKS_FOR_REASON = 3;
+  /** Each write can make a client's concurrent update fail. So a new reason alone is written only if it persists. */
+  private static final int RECONCILES_FOR_REASON = 3;
 
   private final TaskUse use;
   private final Map<String, Watched> watched = new HashMap<>();
   private final ThirdPartyController autoscaler =
       new ThirdPartyController(Scaling::runsHelper, service -> Scaling.isOfHelper(service.getSpec().getAnnotations()));
 
-  /** What this leader knows of a service that is awake. */
+  /** This leader's state for one active service. */
   private static final class Watched {
     Instant due = Instant.MIN;
     Memory memory = Memory.NONE;
     /** Becomes the memory once the write in flight is committed. */
     Optional<Memory> written = Optional.empty();
     int looksWithOtherReason;
-    /** By task. Stored times may lie ahead once a clock was set back, so none is later than the first look. */
+    /** By task. Stored times may be in the future after a clock change, so they are capped at the first reconcile. */
     Map<String, Instant> runningSince = Map.of();
   }
 
@@ -144,7 +144,7 @@ public final class Scaler extends Reconciler<String> {
       return;
     }
     known.memory = decision.memory();
-    if (known.looksWithOtherReason >= LOOKS_FOR_REASON) {
+    if (known.looksWithOtherReason >= RECONCILES_FOR_REASON) {
       known.looksWithOtherReason = 0;
       store(service.toBuilder().setScaling(status));
     }

@@ -61,7 +61,7 @@ public final class ExecJobs extends Reconciler<String> {
 
   private final TaskCommands commands;
   private final Queue<Ended> answers = new ConcurrentLinkedQueue<>();
-  /** By service: runs whose planned time is being written, those that go on, and ends that may not be stored yet. */
+  /** By service: runs whose planned time is being written, running ones, and results that may not be stored yet. */
   private final Map<String, List<Run>> claimed = new HashMap<>();
   private final Map<String, List<Run>> running = new HashMap<>();
   private final Map<String, List<Ended>> ended = new HashMap<>();
@@ -93,7 +93,7 @@ public final class ExecJobs extends Reconciler<String> {
     wake = waker;
   }
 
-  /** Commands that were sent go on when the clock is set, so they are not forgotten. */
+  /** Commands that were sent keep running when the clock is set, so they are kept. */
   @Override
   protected void restart(StoreView view, Instant now) {
     claimed.clear();
@@ -145,7 +145,7 @@ public final class ExecJobs extends Reconciler<String> {
     }
   }
 
-  /** Adds how the last run ended, if it has. */
+  /** Adds the result of the last run, if it has ended. */
   private ScheduledCommand.Builder withEnd(String serviceId, ScheduledCommand stored) {
     boolean goesOn = running.getOrDefault(serviceId, List.of()).stream().anyMatch(run -> run.isAwaitedBy(stored));
     if (!stored.hasStarted() || stored.hasEnd() || goesOn) {
@@ -172,7 +172,7 @@ public final class ExecJobs extends Reconciler<String> {
     return command.setTimes(times.noted()).build();
   }
 
-  /** Chooses the task: the same one each time, as far as that is possible. */
+  /** Chooses the task: the same one each time, if possible. */
   private void claim(Service service, ExecJob job, ScheduledCommand.Builder command, StoreView view) {
     List<Task> up = view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
         .filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING)

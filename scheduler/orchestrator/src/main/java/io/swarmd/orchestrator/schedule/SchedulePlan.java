@@ -66,7 +66,7 @@ record SchedulePlan(Service service, Optional<Instant> next) {
     return new SchedulePlan(saying(changed.build(), next), times.next());
   }
 
-  /** Clients that wait for the tasks of an update end when they see this. */
+  /** Clients that wait for the tasks of an update stop waiting when they see this status. */
   private static Service saying(Service service, String message) {
     UpdateStatus status = UpdateStatus.newBuilder().setState(UpdateState.COMPLETED).setMessage(message).build();
     return service.toBuilder().setUpdateStatus(status).build();

@@ -29,12 +29,12 @@ public final class ThirdPartyController {
     return !helpers.isEmpty();
   }
 
-  /** Whether the change is one of the helper, or of a service with its labels. */
+  /** Whether the change affects the third-party program, or a service with its labels. */
   public boolean isChangedBy(Change<?> change) {
     return change.wasOrIs(Service.class, hasLabels) || change.wasOrIs(Service.class, runsHelper);
   }
 
-  /** Notes the change of a service. Returns the ids of the labelled services if the helper came or went with it. */
+  /** Applies a service change. Returns the ids of the labelled services if it added or removed the program. */
   public List<String> take(Change<?> change) {
     boolean ran = runs();
     note(helpers, runsHelper, change);

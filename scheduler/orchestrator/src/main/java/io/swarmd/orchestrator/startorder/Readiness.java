@@ -30,7 +30,7 @@ public final class Readiness {
 
   private Readiness() {}
 
-  /** What the service waits for, in words for its user; empty when it may start. */
+  /** Describes what the service waits for; empty when it may start. */
   public static Optional<String> missing(Service waiting, StoreView view) {
     Annotations annotations = waiting.getSpec().getAnnotations();
     String missing = StartOrder.of(annotations).stream()
@@ -48,13 +48,13 @@ public final class Readiness {
         : new State(service.get(), view).lacks(dependency, name);
   }
 
-  /** The tasks of a service that count for others. */
+  /** The tasks that decide whether a dependency is ready. */
   private static final class State {
 
     private final Service service;
     private final StoreView view;
     private final ServiceMode mode;
-    /** Those of the present spec or iteration: others are about to be replaced. */
+    /** The tasks of the current spec or iteration: others are about to be replaced. */
     private final List<Task> tasks;
 
     State(Service service, StoreView view) {
@@ -78,7 +78,7 @@ public final class Readiness {
               + failure.map(reason -> ", the last one failed: " + reason).orElse(""));
     }
 
-    /** Managers do not know whether a container without a health check in the service has one in its image. */
+    /** Managers cannot know whether the image has a health check when the service defines none. */
     private boolean isUp(Task task) {
       return TaskStates.wanted(task) && TaskStates.observed(task) == TaskState.RUNNING_VALUE
           && view.get(Table.NODE, task.getNodeId()).filter(NodeFitness::down).isEmpty();

@@ -27,12 +27,12 @@ import java.util.Optional;
  */
 public final class StartGate extends Reconciler<String> {
 
-  /** Tasks of a service often start together. They are looked at together. */
+  /** A service's tasks often start together. This delay lets one reconcile handle them all. */
   static final Duration PAUSE = Duration.ofMillis(100);
-  /** For each waiting task, the least time between two texts that differ in numbers only. */
+  /** Per waiting task, the minimum time between two messages that differ only in numbers. */
   static final Duration TEXT_PAUSE = Duration.ofMillis(10);
 
-  /** The services that wait, and when the tasks of each may get another text. */
+  /** The waiting services, and when their tasks may get the next message. */
   private final Map<String, Instant> waiting = new HashMap<>();
 
   @Override

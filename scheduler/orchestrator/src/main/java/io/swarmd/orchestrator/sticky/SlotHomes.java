@@ -33,7 +33,7 @@ import java.util.Set;
  */
 public final class SlotHomes extends Reconciler<Slot> {
 
-  /** Slots with a task that copies. They depend on two nodes. */
+  /** Slots whose task is copying data. They depend on two nodes. */
   private final Set<Slot> moving = new LinkedHashSet<>();
 
   @Override
@@ -124,7 +124,7 @@ public final class SlotHomes extends Reconciler<Slot> {
     return !task.getCopyFromNodeId().isEmpty() && TaskStates.wanted(task) && TaskStates.onAgent(task);
   }
 
-  /** Gives the move up, or makes the whole copy the one that counts. Nothing while it goes on. */
+  /** Aborts the move, or makes the complete copy the slot's home. Returns nothing while the copy runs. */
   private static List<Unit.Write> endMove(Task task, Sticky mode, Optional<Resource> stored, StoreView view) {
     String source = task.getCopyFromNodeId();
     // A source that was removed may have sent everything before.

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 /** Reads files from disk, or from a test's fixtures. */
 public interface FileAccess {
 
-  /** Stands for what is piped into the program. */
+  /** The path that means standard input. */
   Path STANDARD_INPUT = Path.of("-");
 
   /** @throws NoSuchFileException if there is none */
@@ -27,7 +27,7 @@ public interface FileAccess {
     return bytes;
   }
 
-  /** Those of this machine. */
+  /** The local file system. */
   static FileAccess local() {
     return new FileAccess() {
       @Override

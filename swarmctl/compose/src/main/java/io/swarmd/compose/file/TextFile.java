@@ -41,7 +41,7 @@ public final class TextFile {
     return (text.startsWith("\uFEFF") ? text.substring(1) : text).replace("\r\n", "\n").replace('\r', '\n');
   }
 
-  /** By the byte-order mark. Without one, the zeros of the first character tell, as it is a Latin letter or a sign. */
+  /** Detects the charset by the byte-order mark, or else by the zero bytes of the first character, which is ASCII. */
   private static Charset charset(byte[] bytes) {
     int a = at(bytes, 0);
     int b = at(bytes, 1);

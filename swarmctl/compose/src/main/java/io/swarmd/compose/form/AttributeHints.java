@@ -14,7 +14,7 @@ final class AttributeHints {
 
   private AttributeHints() {}
 
-  /** Continues the sentence that says that the name is unknown. */
+  /** Returns the text that follows the message about an unknown name. */
   static String hint(String name, ObjectSchema schema) {
     for (Map.Entry<String, Schema> inner : schema.attributes().entrySet()) {
       if (inner.getValue() instanceof ObjectSchema object && object.attributes().containsKey(name)) {
@@ -40,7 +40,7 @@ final class AttributeHints {
         .min(Comparator.comparingInt(known -> distance(name, known))).orElse(null);
   }
 
-  /** How many letters to add, remove or change; a swap of neighbours counts as one, and other case or dashes as none. */
+  /** The edit distance. A swap of neighbours counts as one edit; differences in case or dashes count as none. */
   private static int distance(String a, String b) {
     String from = a.toLowerCase(Locale.ROOT).replace('-', '_');
     int[][] cost = new int[from.length() + 1][b.length() + 1];

@@ -20,7 +20,7 @@ final class CommandSchema extends Schema {
     this(false);
   }
 
-  /** @param healthCheck text is for a shell, and the first item of a list says what the rest is */
+  /** @param healthCheck if true, a string is a shell command, and a list's first item gives the type of the test */
   CommandSchema(boolean healthCheck) {
     this.healthCheck = healthCheck;
   }

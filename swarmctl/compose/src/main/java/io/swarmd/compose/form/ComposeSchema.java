@@ -42,12 +42,12 @@ public final class ComposeSchema {
 
   private ComposeSchema() {}
 
-  /** With the attributes in the order in which Compose writes them. */
+  /** Sorts a service's attributes as Compose writes them. */
   public static Fields serviceInOrder(Fields service) {
     return SERVICE_ATTRIBUTES.inOrder(service);
   }
 
-  /** With the attributes in the order in which Compose writes them. */
+  /** Sorts a file's attributes as Compose writes them. */
   public static Fields fileInOrder(Fields file) {
     return TOP.inOrder(file);
   }
@@ -138,7 +138,7 @@ public final class ComposeSchema {
     return object.get("external") instanceof Scalar(Object external, Place _) && Boolean.TRUE.equals(external);
   }
 
-  /** The older {@code external: {name: x}} says two things. */
+  /** The legacy form {@code external: {name: x}} sets both {@code external} and {@code name}. */
   private static Fields named(Fields object, Attribute at) {
     if (!(object.get("external") instanceof Items(List<Value> both, Place place))) {
       return object;

@@ -62,7 +62,7 @@ final class HostsSchema extends Schema {
     return new Items(both, later.place());
   }
 
-  /** Each address once, in the order of the files. */
+  /** Removes duplicate addresses, and keeps the order of the files. */
   @Override
   protected Value complete(Value merged, Attribute at) {
     Set<Object> seen = new HashSet<>();

@@ -22,7 +22,7 @@ final class ListSchema extends Schema {
     this.orOne = orOne;
   }
 
-  /** Also keeps items that are there twice. */
+  /** A list that keeps duplicates. */
   static ListSchema of(Schema item) {
     return new ListSchema(item, null, false);
   }
@@ -35,7 +35,7 @@ final class ListSchema extends Schema {
     return uniqueBy(value -> String.valueOf(Value.plain(value)));
   }
 
-  /** A single item may stand alone. */
+  /** Also accepts a single item without a list. */
   ListSchema orOne() {
     return new ListSchema(item, key, true);
   }

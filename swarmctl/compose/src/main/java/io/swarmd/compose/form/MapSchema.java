@@ -33,7 +33,7 @@ final class MapSchema extends Schema {
     return new MapSchema(value, false, null, false);
   }
 
-  /** Names are those of services, networks and the like. */
+  /** The keys are names of services, networks and similar objects. */
   MapSchema named() {
     return new MapSchema(value, true, listed, withEquals);
   }
@@ -100,7 +100,7 @@ final class MapSchema extends Schema {
     return new Fields(fields, later.place());
   }
 
-  /** Sorted, so that the same project is always written alike. */
+  /** Sorts the keys, so that the same project is always written the same way. */
   @Override
   protected Value complete(Value merged, Attribute at) {
     SequencedMap<String, Value> fields = new TreeMap<>();

@@ -49,7 +49,7 @@ final class MountSchema {
     return mount instanceof Fields fields && fields.get("target") instanceof Scalar(String target, Place _) ? clean(target) : "";
   }
 
-  /** Without slashes at the end, doubled ones, and dots. */
+  /** Removes trailing and duplicate slashes, and dot segments. */
   static String clean(String path) {
     List<String> names = new ArrayList<>();
     for (String name : path.split("/")) {
@@ -104,7 +104,7 @@ final class MountSchema {
     return path.length() > 1 && path.charAt(1) == ':' && Character.isLetter(path.charAt(0));
   }
 
-  /** Between colons, but for those of Windows drives. */
+  /** Splits at colons, except those of Windows drives. */
   private static List<String> parts(String text) {
     List<String> parts = new ArrayList<>();
     int start = 0;

@@ -16,7 +16,7 @@ import java.util.function.BiFunction;
 /** A map with known attributes. Those that begin with {@code x-} are extensions, and are kept unchanged. */
 final class ObjectSchema extends Schema {
 
-  /** Adds defaults, or reports attributes that do not fit together. */
+  /** Adds defaults, or reports conflicting attributes. */
   interface Rule {
     Fields apply(Fields object, Attribute at);
   }
@@ -24,10 +24,10 @@ final class ObjectSchema extends Schema {
   private final SequencedMap<String, Schema> attributes = new LinkedHashMap<>();
   private final List<Rule> rules = new ArrayList<>();
   private BiFunction<Scalar, Attribute, Value> shortForm;
-  /** What stands for an attribute without a value; null if it is dropped. */
+  /** The value of an attribute that has none; null if it is dropped. */
   private Value forNothing;
 
-  /** In the order in which they are written out. */
+  /** Adds an attribute. Attributes are written in the order in which they are added. */
   ObjectSchema with(String name, Schema schema) {
     attributes.put(name, schema);
     return this;
@@ -51,19 +51,19 @@ final class ObjectSchema extends Schema {
     return rule((object, _) -> object.get(name) == null ? object.with(name, new Scalar(content, object.place())) : object);
   }
 
-  /** Text or a number may stand for the whole. */
+  /** Also accepts a string or a number as the short form. */
   ObjectSchema orShort(BiFunction<Scalar, Attribute, Value> read) {
     shortForm = read;
     return this;
   }
 
-  /** The name alone says something, as that of a service's network. */
+  /** Also accepts a key without a value, as for a service's network. */
   ObjectSchema orNothing() {
     forNothing = new Scalar(null, null);
     return this;
   }
 
-  /** The name alone stands for an object without attributes, which then may lack some. */
+  /** Treats a key without a value as an empty object, whose required attributes are then missing. */
   ObjectSchema orEmpty() {
     forNothing = new Fields(new LinkedHashMap<>(), null);
     return this;
@@ -124,7 +124,7 @@ final class ObjectSchema extends Schema {
     return new Fields(fields, over.place());
   }
 
-  /** Attributes that Compose does not know: maps by name, lists one after the other. */
+  /** Merges extension attributes: maps by key, lists by appending. */
   private static Value mergedOwn(Value earlier, Value later) {
     if (earlier instanceof Fields base && later instanceof Fields over) {
       SequencedMap<String, Value> fields = new LinkedHashMap<>(base.fields());
@@ -164,7 +164,7 @@ final class ObjectSchema extends Schema {
     return completed.fields().size() == fields.size() ? completed : inOrder(completed);
   }
 
-  /** With the attributes in the order in which they are written out. */
+  /** Sorts the attributes as they are written. */
   Fields inOrder(Fields object) {
     SequencedMap<String, Value> fields = new LinkedHashMap<>();
     attributes.keySet().stream().filter(object.fields()::containsKey).forEach(name -> fields.put(name, object.get(name)));

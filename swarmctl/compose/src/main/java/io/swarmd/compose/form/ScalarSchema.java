@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /** A single value. Numbers and booleans may be strings, because variables expand to strings. */
 final class ScalarSchema extends Schema {
 
-  /** @see IllegalArgumentException for what is wrong, as a sentence that the attribute begins */
+  /** Throws {@link IllegalArgumentException} with a message that follows the attribute's name. */
   private interface Reader {
     Object read(Object content, Place place, Attribute at);
   }
@@ -22,7 +22,7 @@ final class ScalarSchema extends Schema {
   private static final List<String> TRUE = List.of("true", "y", "yes", "on");
   private static final List<String> FALSE = List.of("false", "n", "no", "off");
 
-  /** Empty text says no more than nothing, as it comes of variables that are not set. */
+  /** An empty string counts as unset, because unset variables expand to it. */
   static final Schema TEXT = new ScalarSchema((content, _, _) -> {
     if (content instanceof String text) {
       return text;
@@ -37,15 +37,15 @@ final class ScalarSchema extends Schema {
     return Value.text(content);
   });
 
-  /** Of a label or an option: any value, and nothing is empty text. */
+  /** The value of a label or an option: any scalar; null becomes an empty string. */
   static final Schema ANY = new ScalarSchema((content, _, _) -> Value.text(content), "");
 
-  /** Of a variable: any value, and nothing means the value that the caller has. */
+  /** The value of a variable: any scalar; null means the value from the caller's environment. */
   static final Schema VARIABLE = new ScalarSchema((content, _, _) -> Value.text(content), (String) null);
 
   static final ScalarSchema BOOLEAN = new ScalarSchema(ScalarSchema::bool);
 
-  /** Where false is the same as nothing. */
+  /** A boolean for which false means unset. */
   static final Schema FLAG = BOOLEAN.unsetBy(false);
 
   static final ScalarSchema INTEGER = new ScalarSchema((content, _, _) -> {
@@ -55,7 +55,7 @@ final class ScalarSchema extends Schema {
     throw new IllegalArgumentException("must be a whole number, not \"" + Value.text(content) + "\"");
   });
 
-  /** Where 0 is the same as nothing. */
+  /** An integer for which 0 means unset. */
   static final Schema AMOUNT = INTEGER.unsetBy(0L);
 
   static final Schema DECIMAL = new ScalarSchema((content, _, _) -> {
@@ -73,7 +73,7 @@ final class ScalarSchema extends Schema {
 
   static final ScalarSchema DURATION = new ScalarSchema((content, _, _) -> Timespan.parse(Value.text(content)));
 
-  /** Where no time is the same as nothing. */
+  /** A duration for which zero means unset. */
   static final Schema DELAY = DURATION.unsetBy(new Timespan(Duration.ZERO));
 
   /** Text is octal; a number is what YAML makes of it, so that 0440 and "0440" are the same, and 440 is 0670. */
@@ -81,7 +81,7 @@ final class ScalarSchema extends Schema {
       content instanceof Long bits ? new FileMode(bits.intValue()) : FileMode.parse(Value.text(content)));
 
   private final Reader reader;
-  /** What an attribute without a value gets; empty if it is dropped. */
+  /** The value of an attribute that has none; empty if it is dropped. */
   private final List<Scalar> forNothing;
   private final Object unset;
 
@@ -99,7 +99,7 @@ final class ScalarSchema extends Schema {
     this(reader, List.of(new Scalar(forNothing, null)), null);
   }
 
-  /** @param content says no more than an attribute that is not there, once all files are merged */
+  /** @param content the value that counts as unset, once all files are merged */
   private ScalarSchema unsetBy(Object content) {
     return new ScalarSchema(reader, forNothing, content);
   }

@@ -10,7 +10,7 @@ import io.swarmd.compose.yaml.Value.Scalar;
 /** Describes the values of an attribute. Each file is normalized to long form; then the files are merged and completed. */
 public abstract class Schema {
 
-  /** The long form of what a file says. Null means nothing, also after an error. */
+  /** Converts a value to long form. Returns null if it is unset, and after an error. */
   public final Value normalize(Value written, Attribute at) {
     return switch (written) {
       case null -> null;
@@ -24,7 +24,7 @@ public abstract class Schema {
     };
   }
 
-  /** What later files say, over what earlier ones do; both in long form, or null. */
+  /** Merges a later file's value over an earlier one; each is in long form, or null. */
   public final Value merged(Value earlier, Value later) {
     return switch (later) {
       case null -> earlier;
@@ -38,7 +38,7 @@ public abstract class Schema {
     };
   }
 
-  /** With defaults, and without {@code !reset} and {@code !override}. Reports what is missing or does not fit together. */
+  /** Adds defaults, and removes {@code !reset} and {@code !override}. Reports missing and conflicting attributes. */
   public final Value completed(Value merged, Attribute at) {
     return switch (merged) {
       case null -> null;
@@ -48,7 +48,7 @@ public abstract class Schema {
     };
   }
 
-  /** What an attribute without a value means: by default nothing, so that it changes nothing. */
+  /** The meaning of an attribute without a value. By default it is ignored. */
   protected Value nothing(Place place) {
     return null;
   }

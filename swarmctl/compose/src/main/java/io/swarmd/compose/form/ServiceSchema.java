@@ -27,7 +27,7 @@ import java.util.SequencedMap;
 /** The attributes of a service, in the order in which Compose writes them. */
 final class ServiceSchema {
 
-  /** Text in a list, each once. */
+  /** A list of strings without duplicates. */
   static final Schema NAMES = ListSchema.of(TEXT).unique();
   static final Schema LABELS = MapSchema.of(ANY).orListWithEquals();
   static final Schema OPTIONS = MapSchema.of(ANY);

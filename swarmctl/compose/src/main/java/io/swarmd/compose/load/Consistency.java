@@ -16,7 +16,7 @@ import java.util.Set;
 /** Checks a project for undefined references, cycles and conflicting attributes. */
 final class Consistency {
 
-  /** Attributes of a service that say the same as one below deploy. */
+  /** Service attributes that have an equivalent under deploy. */
   private static final Map<String, List<String>> SAME = Map.of(
       "scale", List.of("replicas"),
       "cpus", List.of("resources", "limits", "cpus"),

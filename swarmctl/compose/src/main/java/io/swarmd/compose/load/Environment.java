@@ -23,7 +23,7 @@ final class Environment {
     this.sources = sources;
   }
 
-  /** Without {@code env_file} and {@code label_file}. */
+  /** Returns the service with its {@code env_file} and {@code label_file} resolved. */
   Fields ofService(String name, Fields service) {
     Fields changed = service;
     if (service.get("build") instanceof Fields build && build.get("args") instanceof Fields args) {

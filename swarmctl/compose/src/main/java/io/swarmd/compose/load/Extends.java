@@ -96,7 +96,7 @@ final class Extends {
     return ComposeSchema.SERVICE.merged(whole, fields.without("extends"));
   }
 
-  /** Only services that are asked for are looked at: the others of that file may have errors. */
+  /** Only the requested services are checked: others in that file may have errors. */
   private Source other(Path file, Place place, String attribute) {
     List<Value> documents = sources.documents(file, variables, sources.missing(file, place, attribute, "check its path"));
     return new Source(file, name -> {

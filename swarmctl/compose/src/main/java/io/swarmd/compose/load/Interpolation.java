@@ -18,7 +18,7 @@ import java.util.SequencedMap;
 /** Substitutes variables in the values of a document. Keys are not changed. */
 final class Interpolation {
 
-  /** What a value counts without its text. */
+  /** The size that a value counts for, apart from its text. */
   private static final int VALUE_SIZE = 32;
 
   private Interpolation() {}

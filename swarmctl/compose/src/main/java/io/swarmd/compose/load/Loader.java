@@ -64,7 +64,7 @@ final class Loader {
     return merged;
   }
 
-  /** With what it includes. Its own attributes win, then those of what it includes first. */
+  /** Merges a document with its includes. Its own attributes win, then those of the first include. */
   private Fields included(Fields document, Path directory, Variables variables, List<Path> including) {
     Fields file = (Fields) new RelativePaths(directory, home).ofFile(document);
     if (!(Value.unmarked(file.get("include")) instanceof Items(List<Value> named, Place _))) {

@@ -11,12 +11,12 @@ final class ProjectName {
 
   private ProjectName() {}
 
-  /** That of a folder, without what no name can have. */
+  /** Derives the name from a folder, and drops invalid characters. */
   static String of(String folder) {
     return folder.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_-]", "").replaceAll("^[_-]+", "");
   }
 
-  /** As a file has it. */
+  /** Takes the name from a file. */
   static String of(String written, Place place, Report report) {
     String name = of(written);
     if (name.isEmpty()) {
@@ -29,7 +29,7 @@ final class ProjectName {
     return name;
   }
 
-  /** One that the caller gave. Capitals are fine, as Docker's stacks have them. */
+  /** Validates a name from the caller. Capitals are allowed, as in Docker's stacks. */
   static String checked(String name, String from) {
     if (!name.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]*")) {
       throw new ComposeException(new Problem(new Place(from, 0), "",

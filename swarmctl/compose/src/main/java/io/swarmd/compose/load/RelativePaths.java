@@ -58,7 +58,7 @@ record RelativePaths(Path directory, String home) {
     return path.contains("://") || path.startsWith("git@");
   }
 
-  /** What to build may also be a repository or another service. */
+  /** A build context may also be a repository or another service. */
   private String context(String path) {
     return path.startsWith("service:") || path.startsWith("github.com/") ? path : absolute(path);
   }

@@ -26,10 +26,10 @@ public final class Sources {
   private final Path caller;
   private final Report report;
   private final Map<Path, List<Value>> documents = new HashMap<>();
-  /** By the name that messages have for a file. */
+  /** By the file's name in messages. */
   private final Map<String, Variables> variables = new HashMap<>();
 
-  /** @param caller the folder that messages name files from */
+  /** @param caller the folder that paths in messages are relative to */
   public Sources(FileAccess files, Path caller, Report report) {
     this.files = files;
     this.caller = caller;
@@ -44,7 +44,7 @@ public final class Sources {
     return files.isFile(path);
   }
 
-  /** As the caller would write it. */
+  /** Returns the path as the caller would write it. */
   public String name(Path file) {
     return file.startsWith(caller) ? caller.relativize(file).toString() : file.toString();
   }
@@ -65,7 +65,7 @@ public final class Sources {
     return known;
   }
 
-  /** Those that count in the file in which this stands. */
+  /** Returns the variables that apply in the file of this position. */
   public Variables variablesAt(Place place) {
     return variables.getOrDefault(place.file(), new Variables(Map.of()));
   }
@@ -94,12 +94,12 @@ public final class Sources {
     }
   }
 
-  /** What to say of an attribute that names a file that is not there. */
+  /** The error for an attribute that names a missing file. */
   Problem missing(Path file, Place place, String attribute, String advice) {
     return new Problem(place, attribute, "names " + name(file) + ", and there is no such file: " + advice);
   }
 
-  /** The path that an attribute names, which must not be on another machine. */
+  /** Resolves the path in an attribute, and rejects remote ones. */
   static Path local(String path, Place place, String attribute) {
     if (path.contains("://") || path.startsWith("git@")) {
       throw new ComposeException(new Problem(place, attribute,

@@ -26,7 +26,7 @@ public final class Attribute {
     return new Attribute(this, "[" + index + "]", report);
   }
 
-  /** Of the attribute alone, without those around it. */
+  /** The attribute's own name, without its parents. */
   public String name() {
     return name;
   }

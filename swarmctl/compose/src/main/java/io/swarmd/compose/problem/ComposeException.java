@@ -11,7 +11,7 @@ public final class ComposeException extends RuntimeException {
   private final transient List<Problem> problems;
   private final transient List<Problem> warnings;
 
-  /** @param warnings that came before, such as of variables that are not set */
+  /** @param warnings those found before the errors, such as unset variables */
   public ComposeException(List<Problem> problems, List<Problem> warnings) {
     super(problems.stream().map(Problem::toString).collect(Collectors.joining("\n")));
     this.problems = List.copyOf(problems);
@@ -26,7 +26,7 @@ public final class ComposeException extends RuntimeException {
     return problems;
   }
 
-  /** They may say more of the cause, so show them, too. */
+  /** Warnings may explain the cause, so show them too. */
   public List<Problem> warnings() {
     return warnings;
   }

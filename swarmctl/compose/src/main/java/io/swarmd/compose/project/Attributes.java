@@ -35,7 +35,7 @@ record Attributes(Fields fields) {
     return choice(name).orElse(false);
   }
 
-  /** For attributes where false is not the same as nothing. */
+  /** For attributes where false differs from unset. */
   Optional<Boolean> choice(String name) {
     return scalar(name, Boolean.class);
   }
@@ -64,13 +64,13 @@ record Attributes(Fields fields) {
     return command(name).orElse(List.of());
   }
 
-  /** For lists where an empty one is not the same as none. */
+  /** For lists where empty differs from unset. */
   Optional<List<String>> command(String name) {
     return fields.get(name) instanceof Items list
         ? Optional.of(list.items().stream().map(item -> (String) Value.plain(item)).toList()) : Optional.empty();
   }
 
-  /** Without names that have no value. */
+  /** Omits keys that have no value. */
   Map<String, String> map(String name) {
     Map<String, String> map = new LinkedHashMap<>();
     if (fields.get(name) instanceof Fields given) {
@@ -83,13 +83,13 @@ record Attributes(Fields fields) {
     return Collections.unmodifiableMap(map);
   }
 
-  /** With names that have no value. */
+  /** Keeps keys that have no value. */
   Map<String, Optional<String>> variables(String name) {
     Attributes values = below(name);
     return named(name, (variable, _) -> values.text(variable));
   }
 
-  /** Without attributes if there is none. */
+  /** Returns a nested object; an empty one if it is absent. */
   Attributes below(String name) {
     return fields.get(name) instanceof Fields given ? new Attributes(given) : NONE;
   }
@@ -115,7 +115,7 @@ record Attributes(Fields fields) {
     return Collections.unmodifiableSequencedMap(objects);
   }
 
-  /** The user's own attributes, which begin with {@code x-}: maps, lists, texts, numbers and booleans. */
+  /** The extension attributes, which begin with {@code x-}: maps, lists, strings, numbers and booleans. */
   Map<String, Object> extensions() {
     Map<String, Object> own = new LinkedHashMap<>();
     fields.fields().forEach((name, value) -> {

@@ -24,7 +24,7 @@ public record FileObject(String name, boolean external, Optional<Path> file, Opt
         object.map("driver_opts"), object.text("template_driver"), object.extensions());
   }
 
-  /** Without the data. */
+  /** Omits the data. */
   @Override
   public String toString() {
     return "FileObject[" + name + "]";

@@ -22,7 +22,7 @@ public record Isolation(
     Map<String, String> sysctls,
     boolean useApiSocket) {
 
-  /** Of Windows containers. */
+  /** For Windows containers. */
   public record CredentialSpec(Optional<String> config, Optional<String> file, Optional<String> registry) {}
 
   static Isolation read(Attributes service) {

@@ -38,7 +38,7 @@ public record Service(
     Set<String> attributes,
     Map<String, Object> extensions) {
 
-  /** What has to be true of another service first. */
+  /** The state that a dependency must reach first. */
   public enum Condition { SERVICE_STARTED, SERVICE_HEALTHY, SERVICE_COMPLETED_SUCCESSFULLY }
 
   /**

@@ -173,7 +173,7 @@ public final class EnvFile {
     }
   }
 
-  /** Those of double quotes, such as {@code \n}. What is no escape stands as it is. */
+  /** Resolves the escapes of double-quoted values, such as {@code \n}. Unknown escapes are kept. */
   private static String escapes(String value) {
     if (value.indexOf('\\') < 0) {
       return value;

@@ -12,7 +12,7 @@ public final class Template {
   private static final int MOST_MEBIBYTES = 4;
   private static final int DEEPEST = 100;
 
-  /** Why a text cannot be filled. */
+  /** A variable in the text cannot be substituted. */
   public static final class Failure extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -16,7 +16,7 @@ public record Variables(Map<String, String> values) {
     return values.get(name);
   }
 
-  /** These, and of the others those that are not among them. */
+  /** Returns these variables, with the others as defaults. */
   public Variables or(Map<String, String> others) {
     Map<String, String> all = new HashMap<>(others);
     all.putAll(values);

@@ -46,10 +46,10 @@ public sealed interface Value {
     }
   }
 
-  /** {@code !reset}: removes what earlier files say. */
+  /** {@code !reset}: removes the value from earlier files. */
   record Reset(Place place) implements Value {}
 
-  /** {@code !override}: replaces what earlier files say, as a whole. */
+  /** {@code !override}: replaces the value from earlier files instead of merging. */
   record Replacement(Value by) implements Value {
     @Override
     public Place place() {
@@ -69,12 +69,12 @@ public sealed interface Value {
     return new Scalar(text, place);
   }
 
-  /** What a scalar is as text, where Compose takes numbers for text: 1.10 is 1.1, and 0777 is 511. */
+  /** Converts a scalar to a string as Compose does: 1.10 becomes 1.1, and 0777 becomes 511. */
   static String text(Object content) {
     return content instanceof Double number ? PlainScalar.text(number) : String.valueOf(content);
   }
 
-  /** Without {@code !reset} and {@code !override}, which concern earlier files. Null if nothing is left. */
+  /** Removes {@code !reset} and {@code !override}, which apply to earlier files. Null if nothing is left. */
   static Value unmarked(Value value) {
     return switch (value) {
       case null -> null;
@@ -96,7 +96,7 @@ public sealed interface Value {
     };
   }
 
-  /** As maps, lists, texts, numbers and booleans, without places. */
+  /** Converts to maps, lists, strings, numbers and booleans, without positions. */
   static Object plain(Value value) {
     return switch (value) {
       case null -> null;

@@ -31,7 +31,7 @@ import org.snakeyaml.engine.v2.tokens.Token;
 /** Parses YAML text into nodes, and reports syntax errors in plain words. */
 final class YamlParser {
 
-  /** Unquoted text, whose meaning Compose has rules of its own for. */
+  /** The tag of unquoted scalars, which Compose resolves by its own rules. */
   static final Tag PLAIN = new Tag("plain");
   /** A non-breaking space where YAML needs a blank. Elsewhere it is a part of a text. */
   static final Pattern PASTED_BLANK = Pattern.compile("^[\\s-]*\u00A0|:\u00A0|\u00A0$");
@@ -39,7 +39,7 @@ final class YamlParser {
 
   static final int DEEPEST = 100;
   static final String TOO_DEEP = "lists and maps are nested more than " + DEEPEST + " deep here";
-  /** Each costs a reading of the whole file. */
+  /** Each tab costs another parse of the whole file. */
   private static final int MOST_SINGLE_TABS = 100;
   private static final Pattern INDENTED_BY_TAB = Pattern.compile("^ *\\t\\s*\\S");
   private static final String TAB = "'\\t(TAB)'";
@@ -71,7 +71,7 @@ final class YamlParser {
     }
   }
 
-  /** With blanks for all tabs between values. Where the values are is found in a copy that has only indenting tabs. */
+  /** Replaces tabs between values by spaces. The values are located in a copy that has only indenting tabs. */
   private static String withoutTabs(String text, LoadSettings settings) {
     int[] original = text.codePoints().toArray();
     String blanked = Stream.of(text.split("\n", -1)).map(line -> {
@@ -97,7 +97,7 @@ final class YamlParser {
     return new String(result, 0, result.length);
   }
 
-  /** The library makes nodes by recursion. */
+  /** Limits nesting, because the library builds nodes recursively. */
   private static final class DepthLimit implements Parser {
 
     private final Parser events;
@@ -136,7 +136,7 @@ final class YamlParser {
     }
   }
 
-  /** With a blank for the tab at which the parser stopped. Null if it did not, or if the tab indents the line. */
+  /** Replaces the tab at which the parser stopped by a space. Null if there is none, or if it indents the line. */
   private static String withoutTab(String text, MarkedYamlEngineException failure) {
     Mark mark = failure.getProblemMark().orElse(null);
     if (mark == null || failure.getProblem() == null || !failure.getProblem().contains(TAB)) {

@@ -147,7 +147,7 @@ public final class YamlReader {
     open.add(node);
   }
 
-  /** Null, after an error, where it is no text. */
+  /** Returns the key. Reports an error and returns null if it is not a string. */
   private String name(Node key, Place place, Attribute at) {
     Object name = key instanceof ScalarNode scalar ? scalar(scalar, place, at) : key;
     if (name instanceof String text) {

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /** Writes YAML as Compose does: in blocks, with quotes only where a parser would not read a string. */
 public final class YamlWriter {
 
-  /** Booleans of YAML 1.1, which many programs still take for such. */
+  /** The booleans of YAML 1.1, which many parsers still read as such. */
   private static final Set<String> FORMER_BOOLEANS = Set.of("y", "Y", "yes", "Yes", "YES", "on", "On", "ON",
       "n", "N", "no", "No", "NO", "off", "Off", "OFF");
   private static final Pattern FORMER_NUMBER = Pattern.compile("[-+]?[0-9][0-9_]*(:[0-5]?[0-9])+(\\.[0-9_]*)?");

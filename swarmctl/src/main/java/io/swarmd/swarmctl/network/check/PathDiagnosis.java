@@ -23,12 +23,12 @@ import java.util.stream.Stream;
  */
 record PathDiagnosis(Map<String, NodeAddresses> nodes, boolean tunnelled, int dataPort, int mtu) {
 
-  /** By how much a packet between the machines is larger than that of a task. */
+  /** The VXLAN overhead of each packet. */
   private static final int VXLAN_BYTES = 50;
   private static final int TUNNEL_BYTES = 130;
 
   private static final int USUAL_MTU = 1500;
-  /** What VPNs and the networks of clouds usually need for themselves. */
+  /** The usual overhead of VPNs and cloud networks. */
   private static final int USUAL_LOSS = 100;
 
   /** Two nodes, in the order of their names. */

@@ -110,7 +110,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
     };
   }
 
-  /** Returns that tasks end by themselves, each time they are started: nobody would see an error, and wait forever. */
+  /** Reports tasks that exit each time they start: the user would otherwise see no error, and wait forever. */
   private static Optional<String> endsAgain(Service service, List<Task> current) {
     return SlotTasks.of(service, current).stream()
         .filter(place -> place.stream().filter(TaskStates::completed).count() >= ENOUGH_ENDS).findFirst()
