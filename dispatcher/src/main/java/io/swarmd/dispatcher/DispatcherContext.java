@@ -4,5 +4,5 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.store.Store;
 
-/** What all parts of a dispatcher share. */
+/** The state that all parts of a dispatcher share. */
 record DispatcherContext(Environment environment, EventLoop loop, Store store, DispatcherSettings settings) {}

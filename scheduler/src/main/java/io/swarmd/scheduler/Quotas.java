@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What teams use of their quotas under one policy, and the tasks that are held back until there is room (teams sheet, 7.1).
- * Held tasks cost nothing until their team's use changes. For one thread.
+ * Tracks each team's quota usage under one policy, and the tasks that stay pending until there is room (teams sheet, 7.1). These
+ * tasks cost nothing until their team's usage changes. Not thread-safe.
  */
 final class Quotas {
 

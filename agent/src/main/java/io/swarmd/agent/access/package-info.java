@@ -1,2 +1,2 @@
-/** How people and programs reach into a running task (dispatch sheet, 12.3): the interfaces that executors implement. */
+/** The interfaces that executors implement for exec and port-forward (dispatch sheet, 12.3). */
 package io.swarmd.agent.access;

@@ -9,7 +9,7 @@ import java.io.InterruptedIOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** The bytes of a call. The next message is asked for when the last one was read. */
+/** Reads the bytes of a streaming call. It requests the next message once the last one has been read. */
 public final class ReceivedBytes extends InputStream implements StreamObserver<ImageBytes> {
 
   /** Managers carry few images at a time, so a part may wait for its turn. A manager that is gone would be waited for forever. */

@@ -3,7 +3,7 @@ package io.swarmd.agent.exec;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Makes calls one after the other, so that the one that runs can be cancelled. */
+/** Serializes calls, so that the running one can be cancelled. */
 public final class CallOrder {
 
   private CallOrder() {}

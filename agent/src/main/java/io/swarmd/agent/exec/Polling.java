@@ -3,7 +3,7 @@ package io.swarmd.agent.exec;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** Waits for what the system reports to nobody, such as the end of a process that another one started. */
+/** Polls for events that the system does not report, such as the exit of a process that is not our child. */
 public final class Polling {
 
   private Polling() {}

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
-/** The images of other nodes, as the managers know them. Calls block and are thread-safe. */
+/** Finds images on other nodes through the managers. Calls block and are thread-safe. */
 public interface ClusterImages {
 
   /** Those of a cluster whose managers know of no images. */

@@ -16,9 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Asks managers for images. Each call has a connection of its own, so that heartbeats never wait behind the bytes of an image.
- */
+/** Requests images from the managers. Each call has its own connection, so that heartbeats never wait behind image data. */
 public final class ManagersImages implements ClusterImages {
 
   /** The leader answers earlier, if only that the node is to wait. */

@@ -4,7 +4,7 @@ import io.swarmd.api.v1.ImageCall;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** The images that this node has, as managers ask for them. */
+/** Serves this node's images to the managers. */
 @FunctionalInterface
 public interface OfferedImages {
 

@@ -1,2 +1,2 @@
-/** Images that go from node to node. */
+/** Transfers images between nodes. */
 package io.swarmd.agent.image;

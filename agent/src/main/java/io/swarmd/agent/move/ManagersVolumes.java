@@ -13,7 +13,7 @@ import java.io.InputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Asks managers for volumes. Each call has a connection of its own, so that heartbeats never wait behind a volume. */
+/** Requests volumes from the managers. Each call has its own connection, so that heartbeats never wait behind volume data. */
 public final class ManagersVolumes implements RemoteVolumes {
 
   private static final int ANSWER_SECONDS = 60;

@@ -4,7 +4,7 @@ import io.swarmd.api.v1.VolumeCall;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** The volumes that this node has, as managers ask for them. */
+/** Serves this node's volumes to the managers. */
 @FunctionalInterface
 public interface OfferedVolumes {
 

@@ -5,7 +5,7 @@ import io.swarmd.api.v1.SlotVolume;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** The volumes of other nodes, as the managers pass them on. Calls block and are thread-safe. */
+/** Reads the volumes of other nodes through the managers. Calls block and are thread-safe. */
 public interface RemoteVolumes {
 
   /** Reads the parts of a task's volume. Closing the stream, from any thread, ends the call. */

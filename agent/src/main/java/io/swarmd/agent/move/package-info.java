@@ -1,2 +1,2 @@
-/** Volumes that follow a sticky slot from node to node. */
+/** Moves the volumes of sticky slots between nodes. */
 package io.swarmd.agent.move;

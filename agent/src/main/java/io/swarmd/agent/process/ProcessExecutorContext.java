@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * What all tasks of an executor share.
+ * The state that all tasks of an executor share.
  *
  * @param supervisor the script that waits for a process
  * @param blocking runs blocking work; starts a thread for each job

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Shows a task its cluster volumes at the paths that it wants. Only the task sees them there; the machine has an empty folder, or
- * an empty file for a device.
+ * Bind-mounts a task's cluster volumes at their target paths. Only the task sees the mounts; the host has an empty directory
+ * there, or an empty file for a device.
  *
  * @param mounted returns a mounted volume by its id
  */

@@ -10,7 +10,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * The directories in which the kernel counts for one task: a single one in cgroup v2, one for each controller in v1.
+ * The cgroup directories of one task: a single one in cgroup v2, one per controller in v1.
  *
  * @param unified whether this is cgroup v2
  */

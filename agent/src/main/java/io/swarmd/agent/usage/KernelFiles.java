@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The files in which the kernel counts. Any of them may vanish at any moment, so a missing one is no error. */
+/** Reads the kernel's counter files. Any of them may vanish at any moment, so a missing one is not an error. */
 public final class KernelFiles {
 
   public static final KernelFiles OF_MACHINE = new KernelFiles(Path.of("/proc"), Path.of("/sys/fs/cgroup"), KernelFiles::text);

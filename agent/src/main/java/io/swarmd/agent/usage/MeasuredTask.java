@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A running task and what it has used so far.
+ * A running task with its resource usage counters.
  *
  * @param containerId empty if it has no container
  */

@@ -1,2 +1,2 @@
-/** Measures what the node's tasks use, and reports it to the leader. */
+/** Measures the resource usage of the node's tasks, and reports it to the leader. */
 package io.swarmd.agent.usage;

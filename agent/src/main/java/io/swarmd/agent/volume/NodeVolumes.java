@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Mounts the cluster volumes that the managers have attached to this node, and unmounts those that they want back, once no task
- * here runs with them. Drivers get one call at a time for each volume, and failed calls are repeated. A volume is stored before
- * its driver is called, so that a restart of the agent forgets none. Runs on the worker's loop.
+ * Mounts the cluster volumes that the managers have attached to this node, and unmounts those that they release, once no task
+ * here runs with them. CSI plugins get one call at a time for each volume, and failed calls are retried. A volume is stored
+ * before its plugin is called, so that a restart of the agent forgets none. Runs on the worker's loop.
  */
 public final class NodeVolumes {
 

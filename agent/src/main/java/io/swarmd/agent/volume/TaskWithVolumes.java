@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Has a task wait for its cluster volumes before it is prepared, and again before it starts: by then, the driver may have been
- * started again, and an empty folder may be where the volume was.
+ * Makes a task wait for its cluster volumes before it is prepared, and again before it starts: the CSI plugin may have restarted
+ * in between, and left an empty directory in place of the volume.
  *
  * @param mounted completes when all volumes of the task are mounted
  */

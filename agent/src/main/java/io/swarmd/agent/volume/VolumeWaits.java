@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The tasks that wait for their volumes. A wait that takes longer fails with a {@link TemporaryFailure}, so that users see the
- * reason, and is repeated; it fails so again only when the reason has changed. Runs on the worker's loop.
+ * Tracks the tasks that wait for their volumes. A long wait fails with a {@link TemporaryFailure}, so that users see the reason,
+ * and is retried; it fails again only when the reason changes. Runs on the worker's loop.
  */
 final class VolumeWaits {
 

@@ -43,7 +43,7 @@ public final class Driver implements AutoCloseable {
   private final ManagedChannel channel;
   private final Duration limit;
   private final Runnable ended;
-  private Optional<CompletableFuture<DriverCapabilities>> abilities = Optional.empty();
+  private Optional<CompletableFuture<DriverCapabilities>> capabilities = Optional.empty();
 
   private Driver(Path socket, Duration limit, Runnable ended) {
     this.limit = limit;
@@ -91,14 +91,14 @@ public final class Driver implements AutoCloseable {
   }
 
   /** The plugin's capabilities. They are queried once after each start of the plugin. */
-  public CompletableFuture<DriverCapabilities> abilities() {
+  public CompletableFuture<DriverCapabilities> capabilities() {
     CompletableFuture<DriverCapabilities> asked;
     synchronized (this) {
-      if (abilities.isPresent()) {
-        return abilities.get().copy();
+      if (capabilities.isPresent()) {
+        return capabilities.get().copy();
       }
       asked = new CompletableFuture<>();
-      abilities = Optional.of(asked);
+      capabilities = Optional.of(asked);
     }
     channel.resetConnectBackoff();
     DriverCapabilities.ask(this).whenComplete((found, failure) -> {
@@ -113,16 +113,16 @@ public final class Driver implements AutoCloseable {
   }
 
   private synchronized void forgetCapabilities() {
-    abilities = Optional.empty();
+    capabilities = Optional.empty();
   }
 
   private synchronized void forget(CompletableFuture<DriverCapabilities> failed) {
-    abilities = abilities.filter(known -> known != failed);
+    capabilities = capabilities.filter(known -> known != failed);
   }
 
   /** Calls the plugin once it is ready and its capabilities are known. */
   public <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request) {
-    return abilities().thenCompose(known -> send(method, request, limit));
+    return capabilities().thenCompose(known -> send(method, request, limit));
   }
 
   /** Sends a query without waiting for the plugin to be ready. */

@@ -101,7 +101,7 @@ public final class NodeDrivers implements NodeStorage {
     private final DriverEndpoint endpoint;
     private final Driver client;
     private final VolumeMounts mounts;
-    private volatile Optional<DriverCapabilities> abilities = Optional.empty();
+    private volatile Optional<DriverCapabilities> capabilities = Optional.empty();
     private boolean asked;
     /** A plugin that restarts quickly may be back before any query has failed. */
     private boolean ended;
@@ -122,7 +122,7 @@ public final class NodeDrivers implements NodeStorage {
     void probe() {
       again.cancel();
       if (!closed) {
-        client.abilities().whenComplete((answer, failure) -> loop.execute(() -> {
+        client.capabilities().whenComplete((answer, failure) -> loop.execute(() -> {
           if (closed) {
             return;
           }
@@ -138,12 +138,12 @@ public final class NodeDrivers implements NodeStorage {
     }
 
     private void answered(DriverCapabilities answer) {
-      if (ended || failures > 0 || !abilities.equals(Optional.of(answer))) {
+      if (ended || failures > 0 || !capabilities.equals(Optional.of(answer))) {
         log.info("CSI plugin {} is ready", endpoint.name());
-        if (abilities.isPresent()) {
+        if (capabilities.isPresent()) {
           mounts.confirmed().clear();
         }
-        abilities = Optional.of(answer);
+        capabilities = Optional.of(answer);
         tellChange();
       }
       ended = false;
@@ -172,9 +172,10 @@ public final class NodeDrivers implements NodeStorage {
       List<NodeCSIInfo> volumes = new ArrayList<>();
       List<String> controllers = new ArrayList<>();
       for (LocalDriver driver : drivers.values()) {
-        driver.abilities.flatMap(DriverCapabilities::node)
+        driver.capabilities.flatMap(DriverCapabilities::node)
             .ifPresent(node -> volumes.add(info(driver.endpoint.name(), node.info())));
-        driver.abilities.flatMap(DriverCapabilities::controller).ifPresent(controller -> controllers.add(driver.endpoint.name()));
+        driver.capabilities.flatMap(DriverCapabilities::controller)
+            .ifPresent(controller -> controllers.add(driver.endpoint.name()));
       }
       return new Offer(volumes, controllers);
     });

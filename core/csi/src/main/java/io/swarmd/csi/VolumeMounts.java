@@ -48,7 +48,7 @@ record VolumeMounts(DriverEndpoint endpoint, Driver driver, Executor files, Set<
   }
 
   private CompletableFuture<DriverCapabilities.OnNode> onNode() {
-    return driver.abilities().thenApply(abilities -> abilities.node().orElseThrow(() -> Status.UNIMPLEMENTED
+    return driver.capabilities().thenApply(capabilities -> capabilities.node().orElseThrow(() -> Status.UNIMPLEMENTED
         .withDescription("CSI plugin " + endpoint.name() + " mounts no volumes on this node").asRuntimeException()));
   }
 

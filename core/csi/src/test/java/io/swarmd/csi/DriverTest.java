@@ -85,10 +85,10 @@ class DriverTest {
   void tellsWhatTheDriverCanDo() throws IOException {
     try (FolderDriver running = start(FolderDriver.Settings.of("n1").withoutAttaching().withoutStaging().withVolumesMax(3));
         Driver driver = Driver.at(socket)) {
-      DriverCapabilities abilities = driver.abilities().join();
+      DriverCapabilities capabilities = driver.capabilities().join();
 
-      assertThat(abilities.controller()).contains(new DriverCapabilities.Controller(true, false));
-      assertThat(abilities.node()).hasValueSatisfying(node -> {
+      assertThat(capabilities.controller()).contains(new DriverCapabilities.Controller(true, false));
+      assertThat(capabilities.node()).hasValueSatisfying(node -> {
         assertThat(node.stages()).isFalse();
         assertThat(node.info().getNodeId()).isEqualTo("n1");
         assertThat(node.info().getMaxVolumesPerNode()).isEqualTo(3);
@@ -116,7 +116,7 @@ class DriverTest {
           }
         }).build().start();
     try (Driver driver = Driver.at(socket)) {
-      assertThat(driver.abilities().join().controller()).contains(DriverCapabilities.Controller.NONE);
+      assertThat(driver.capabilities().join().controller()).contains(DriverCapabilities.Controller.NONE);
     } finally {
       mountsOnly.shutdownNow();
       thread.shutdownGracefully();
@@ -128,13 +128,13 @@ class DriverTest {
     AtomicInteger ends = new AtomicInteger();
     try (Driver driver = Driver.at(socket, ends::incrementAndGet)) {
       try (FolderDriver first = start(FolderDriver.Settings.of("n1"))) {
-        assertThat(driver.abilities().join().controller().orElseThrow().attaches()).isTrue();
+        assertThat(driver.capabilities().join().controller().orElseThrow().attaches()).isTrue();
       }
       await().untilAsserted(() -> assertThat(ends).hasValue(1));
-      assertThat(failure(driver.abilities()).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+      assertThat(failure(driver.capabilities()).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
 
       try (FolderDriver second = start(FolderDriver.Settings.of("n1").withoutAttaching())) {
-        assertThat(driver.abilities().join().controller().orElseThrow().attaches()).isFalse();
+        assertThat(driver.capabilities().join().controller().orElseThrow().attaches()).isFalse();
       }
     }
   }
@@ -146,7 +146,7 @@ class DriverTest {
     try (FolderDriver running = start(FolderDriver.Settings.of("n1"));
         Driver driver = Driver.at(socket, Duration.ofSeconds(1))) {
       // The limit also holds for the first questions, which may take longer on a busy machine.
-      await().ignoreExceptions().untilAsserted(() -> driver.abilities().join());
+      await().ignoreExceptions().untilAsserted(() -> driver.capabilities().join());
       Status status = failure(driver.call(ControllerGrpc.getCreateVolumeMethod(), DATA));
 
       assertThat(status.getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);

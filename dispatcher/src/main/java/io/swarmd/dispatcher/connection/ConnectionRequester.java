@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks a node to open a connection to this manager, from one of its tasks or CSI plugins, or its images. Logs who reaches
- * into tasks (dispatch sheet, 12.2).
+ * Asks a node to open a connection to this manager, from one of its tasks or CSI plugins, or its images. Logs who connects to
+ * tasks (dispatch sheet, 12.2).
  */
 final class ConnectionRequester {
 

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Gathers what a node answers to one question. Its methods are called one at a time. */
+/** Collects a node's complete response to one request. Its methods are called one at a time. */
 final class WholeAnswer implements StreamObserver<FromTask> {
 
   private final CompletableFuture<ByteString> answer = new CompletableFuture<>();

@@ -5,7 +5,7 @@ import io.swarmd.api.v1.ImageCall;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks a node about its images. */
+/** Sends image requests to a node. */
 @FunctionalInterface
 public interface ImageCalls {
 

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * What the leader knows of an image that some task waits for. Immutable.
+ * The leader's state for an image that some task waits for. Immutable.
  *
  * @param copies the nodes that have it, with what they said of it; nothing yet if that is only known from their tasks
  * @param spare copies from a registry, which may be outdated: used only if the registry does not give the image

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One question about images to one or many nodes.
+ * One image query to one or more nodes.
  *
  * @param <T> what answers it
  */

@@ -5,7 +5,7 @@ import io.swarmd.api.Task;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 
-/** Nodes are given images and volumes of their own tasks only. */
+/** Checks that a node requests images and volumes only for its own tasks. */
 public final class OwnTask {
 
   private OwnTask() {}

@@ -15,7 +15,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
 import java.util.concurrent.CompletableFuture;
 
-/** Images that nodes get from the registry alone, because a service says so. Each node then needs a login of its own. */
+/** Finds the images that a service requires nodes to pull from the registry. Each node then needs a login of its own. */
 final class RegistryOnly {
 
   private static final int PAUSE_SECONDS = 10;

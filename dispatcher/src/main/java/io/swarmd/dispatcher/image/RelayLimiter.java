@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Queue;
 
 /**
- * Lets few images at a time pass through this manager, so that its log is not held up. Several parts of an image pass together,
- * as Engines read them so. Thread-safe.
+ * Limits how many images this manager relays at once, so that its Raft log is not delayed. The blobs of one image are relayed
+ * together, as Engines read them in parallel. Thread-safe.
  */
 final class RelayLimiter {
 

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Tells which images no service and no task needs, neither now nor after a rollback. Pure.
+ * Finds the images that no service or task needs, now or after a rollback. Pure.
  *
  * @param names of needed images, without digests
  */

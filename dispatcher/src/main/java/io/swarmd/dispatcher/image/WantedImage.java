@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a task needs. Tasks with equal ones get the same image.
+ * The image that a task needs. Tasks with equal ones get the same image.
  *
  * @param reference as the service names it
  * @param version empty if the reference always means the same image

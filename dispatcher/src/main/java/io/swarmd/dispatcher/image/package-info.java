@@ -1,5 +1,5 @@
 /**
- * Images that go from node to node (dispatch sheet, section 13). The leader says where each node gets the images of its tasks;
- * any manager passes them on.
+ * Transfers images between nodes (dispatch sheet, section 13). The leader chooses the source for each node; any manager can relay
+ * the data.
  */
 package io.swarmd.dispatcher.image;

@@ -1,2 +1,2 @@
-/** Passes the volumes of sticky slots from node to node. */
+/** Relays the volumes of sticky slots between nodes. */
 package io.swarmd.dispatcher.move;

@@ -5,8 +5,8 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworkEndpoint.Standby;
 
 /**
- * Which tasks of a service get its traffic, and which are found as {@code next.NAME}. Only blue-green updates make more than one
- * set of tasks.
+ * Decides which tasks of a service get its traffic, and which resolve as {@code next.NAME}. Only blue-green updates make more
+ * than one set of tasks.
  *
  * @param next 0 while no version waits for its promotion
  */

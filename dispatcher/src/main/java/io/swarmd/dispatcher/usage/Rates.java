@@ -5,7 +5,7 @@ import io.swarmd.api.v1.UsageRates;
 import java.util.function.DoubleConsumer;
 
 /**
- * What some tasks use. A value that none of them has is NaN. Floats, since a manager keeps 90 of these for each service.
+ * The resource usage of some tasks; NaN where none has a value. Floats, since a manager keeps 90 of these for each service.
  *
  * @param tasks how many tasks are summed up
  */

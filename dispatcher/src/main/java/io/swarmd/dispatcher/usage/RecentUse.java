@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** The last few reports of those tasks whose services are scaled by load. One thread writes; any may read. */
+/** Keeps the last few usage reports of autoscaled services' tasks. One thread writes; any may read. */
 final class RecentUse implements TaskUse {
 
   /** Four reports span 30 s, and are never quite on time. */

@@ -1,2 +1,2 @@
-/** Keeps what nodes report of their tasks' usage, in the leader's memory. */
+/** Keeps the resource usage that nodes report, in the leader's memory. */
 package io.swarmd.dispatcher.usage;

@@ -7,7 +7,7 @@ import io.swarmd.scheduler.filter.Filters;
 import io.swarmd.scheduler.volume.Volumes;
 import java.util.Optional;
 
-/** What tasks that are alike need of a host, and which hosts are best for them. */
+/** The requirements of a group of identical tasks, and the ranking of hosts for them. */
 record PlacementRequest(Filters filters, NodeRanking ranking) {
 
   static PlacementRequest of(Task example, Volumes volumes) {

@@ -18,7 +18,7 @@ import io.swarmd.store.Table;
 import java.util.Collection;
 import java.util.Optional;
 
-/** Where a task of a sticky slot may go now. Pure, and looks up by key only. */
+/** The node, if any, where a sticky slot's task may be placed now. Pure, and looks up by key only. */
 public sealed interface Destination {
 
   /** The node whose changes may change this; empty if there is none. */

@@ -1,2 +1,2 @@
-/** Places the tasks of slots that keep their data (orchestration sheet, 24.3 and 24.4). */
+/** Places the tasks of sticky slots (orchestration sheet, 24.3 and 24.4). */
 package io.swarmd.scheduler.sticky;

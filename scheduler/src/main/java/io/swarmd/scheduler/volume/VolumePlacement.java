@@ -11,7 +11,7 @@ import io.swarmd.model.volume.DriverName;
 import io.swarmd.model.volume.VolumeStates;
 import java.util.Optional;
 
-/** What is written to a volume together with a task that uses it. Pure functions. */
+/** Computes the changes to a volume when a task that uses it is placed. Pure functions. */
 public final class VolumePlacement {
 
   private VolumePlacement() {}

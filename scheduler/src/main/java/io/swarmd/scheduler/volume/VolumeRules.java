@@ -24,8 +24,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Whether a volume suits a mount of a task on a node (scheduling sheet, 2.7). What is the same for all nodes comes first, so that
- * it is counted as one reason.
+ * Decides whether a volume suits a task's mount on a node (scheduling sheet, 2.7). Checks that are the same for all nodes come
+ * first, so that they count as one reason.
  */
 record VolumeRules(Used used, RequestedVolume mount, Hosts hosts) {
 

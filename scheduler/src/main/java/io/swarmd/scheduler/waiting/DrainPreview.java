@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Where a node's tasks would go if it were drained. The scheduler decides on a copy of the store in which it is. */
+/** Predicts where a node's tasks would go after a drain, by running the scheduler on a copy of the store. */
 final class DrainPreview {
 
   private static final List<Table<?>> LOOKED_AT =

@@ -35,7 +35,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** Why tasks wait in one state of the store. Tasks that are alike share an explanation. For one thread. */
+/** Explains why tasks are pending in one state of the store. Identical tasks share an explanation. Not thread-safe. */
 final class WaitingReasons {
 
   private record Alike(GroupKey key, String nodeId) {}

@@ -14,7 +14,7 @@ final class DriverLoad {
   static final int MOST_CALLS = 20;
 
   private static final class Driver {
-    private Optional<Controller> abilities = Optional.empty();
+    private Optional<Controller> capabilities = Optional.empty();
     private int calls;
     /** The ids of volumes that wait for their turn. */
     private final Set<String> waiting = new LinkedHashSet<>();
@@ -46,22 +46,22 @@ final class DriverLoad {
     return next;
   }
 
-  Optional<Controller> abilities(String driver) {
-    return of(driver).abilities;
+  Optional<Controller> capabilities(String driver) {
+    return of(driver).capabilities;
   }
 
-  void learned(String driver, Controller abilities) {
-    of(driver).abilities = Optional.of(abilities);
+  void learned(String driver, Controller capabilities) {
+    of(driver).capabilities = Optional.of(capabilities);
   }
 
   /** The plugin may have been upgraded. */
   void forgetCapabilities(String driver) {
-    of(driver).abilities = Optional.empty();
+    of(driver).capabilities = Optional.empty();
   }
 
   void restart() {
     drivers.values().forEach(driver -> {
-      driver.abilities = Optional.empty();
+      driver.capabilities = Optional.empty();
       driver.waiting.clear();
     });
   }

@@ -175,7 +175,7 @@ public final class VolumeLoop extends Reconciler<String> {
       } else if (to.call().isPresent()) {
         volume.succeeded(to.step(), to.call().get().result().apply(answer.answer().orElseThrow()));
       } else {
-        drivers.learned(to.driver(), abilities(answer.answer().orElseThrow()));
+        drivers.learned(to.driver(), capabilities(answer.answer().orElseThrow()));
       }
     } catch (RuntimeException refusal) {
       volume.failed(to.step(), to.driver(), refusal, now);
@@ -183,7 +183,7 @@ public final class VolumeLoop extends Reconciler<String> {
   }
 
   /** A plugin without a controller neither creates nor attaches volumes. */
-  private static Controller abilities(DriverAnswer answer) {
+  private static Controller capabilities(DriverAnswer answer) {
     return answer.getCode() == Status.Code.UNIMPLEMENTED.value() ? Controller.NONE
         : Controller.of(ControllerCalls.answer(ControllerGrpc.getControllerGetCapabilitiesMethod(), answer));
   }
@@ -265,8 +265,8 @@ public final class VolumeLoop extends Reconciler<String> {
 
   private void begin(VolumeStep step, Volume volume, VolumeProgress progress, StoreView view, Instant now) {
     String driver = driverOf(volume);
-    Optional<Controller> abilities = drivers.abilities(driver);
-    Optional<StepResult> done = abilities.flatMap(known -> StepCall.withoutCall(step, volume, known));
+    Optional<Controller> capabilities = drivers.capabilities(driver);
+    Optional<StepResult> done = capabilities.flatMap(known -> StepCall.withoutCall(step, volume, known));
     if (done.isPresent()) {
       progress.succeeded(step, done.get());
       enqueue(volume.getId());
@@ -278,7 +278,7 @@ public final class VolumeLoop extends Reconciler<String> {
         fail(step, volume, progress, Status.UNAVAILABLE.withDescription("no node that is up has its controller")
             .asRuntimeException(), now);
       }
-    } else if (abilities.isPresent() && step instanceof VolumeStep.Create && !volume.hasVolumeInfo()) {
+    } else if (capabilities.isPresent() && step instanceof VolumeStep.Create && !volume.hasVolumeInfo()) {
       writeAndGoOn(volume, Unit.of(volume.getId(), new Unit.Update<>(
           Table.VOLUME, volume.toBuilder().setVolumeInfo(VolumeInfo.getDefaultInstance()).build())));
     } else if (drivers.take(driver, volume.getId())) {
@@ -295,7 +295,7 @@ public final class VolumeLoop extends Reconciler<String> {
     String driver = driverOf(volume);
     try {
       Optional<StepCall> wanted =
-          drivers.abilities(driver).isEmpty() ? Optional.empty() : Optional.of(StepCall.of(step, volume, view));
+          drivers.capabilities(driver).isEmpty() ? Optional.empty() : Optional.of(StepCall.of(step, volume, view));
       Running running = Running.of(step, driver, wanted, now);
       progress.begin(running);
       enqueueAt(volume.getId(), running.limit());

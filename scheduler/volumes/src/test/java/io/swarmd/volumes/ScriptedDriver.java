@@ -40,7 +40,7 @@ final class ScriptedDriver implements DriverControllers {
   Optional<Map<String, String>> place = Optional.empty();
   private final Map<String, Deque<DriverAnswer>> failures = new HashMap<>();
   private String hanging = "";
-  private ControllerGetCapabilitiesResponse abilities = ControllerGetCapabilitiesResponse.newBuilder()
+  private ControllerGetCapabilitiesResponse capabilities = ControllerGetCapabilitiesResponse.newBuilder()
       .addCapabilities(can(RPC.Type.CREATE_DELETE_VOLUME)).addCapabilities(can(RPC.Type.PUBLISH_UNPUBLISH_VOLUME)).build();
 
   private static ControllerServiceCapability can(RPC.Type type) {
@@ -65,7 +65,7 @@ final class ScriptedDriver implements DriverControllers {
   }
 
   void onlyCreates() {
-    abilities = ControllerGetCapabilitiesResponse.newBuilder().addCapabilities(can(RPC.Type.CREATE_DELETE_VOLUME)).build();
+    capabilities = ControllerGetCapabilitiesResponse.newBuilder().addCapabilities(can(RPC.Type.CREATE_DELETE_VOLUME)).build();
   }
 
   List<String> takeCalls() {
@@ -95,7 +95,7 @@ final class ScriptedDriver implements DriverControllers {
       return switch (call.getMethod()) {
         case "ControllerGetCapabilities" -> {
           calls.add("capabilities");
-          yield abilities;
+          yield capabilities;
         }
         case "CreateVolume" -> {
           CreateVolumeRequest request = note(CreateVolumeRequest.parseFrom(call.getRequest()));

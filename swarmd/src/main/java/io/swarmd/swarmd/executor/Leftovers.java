@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What a stopped daemon leaves on its machine for the next one: running processes, rules, interfaces and namespaces. */
+/** The processes, rules, interfaces and namespaces that a stopped daemon leaves for the next one. */
 public final class Leftovers {
 
   private Leftovers() {}

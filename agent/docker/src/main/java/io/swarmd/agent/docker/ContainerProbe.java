@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Runs the command of a health check in a container. The agent does so beside Podman, which itself needs systemd's timers for it,
- * splits the arguments of a command at their blanks, and waits forever for a command that hangs.
+ * Runs a health check command in a container. With Podman the agent does this itself: Podman needs systemd timers for health
+ * checks, splits arguments at spaces, and waits forever for a command that hangs.
  */
 record ContainerProbe(ContainerAccess access, List<String> command) implements HealthProbe {
 

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Uses a Docker Engine that may start later, and looks for it until it is found. Until then, another executor can run the tasks,
- * and it keeps those it has. Without one, the node is described only after the Engine was found, and gets no tasks before that.
+ * Uses a Docker Engine that may start later, and polls until it appears. Until then, another executor can run the tasks, and it
+ * keeps those it has. Without one, the node is described only after the Engine was found, and gets no tasks before that.
  */
 public final class DeferredExecutor implements TaskExecutor {
 

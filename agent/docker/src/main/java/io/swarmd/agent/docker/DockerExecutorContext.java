@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
- * What all tasks of an executor share.
+ * The state that all tasks of an executor share.
  *
  * @param threads runs blocking work; starts a thread for each job
  * @param files empty if tasks cannot have secrets and configs

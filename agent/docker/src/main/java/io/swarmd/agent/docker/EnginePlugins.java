@@ -21,7 +21,7 @@ import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the CSI plugins among the plug-ins of this machine's Docker Engine. They are known also while the Engine is away. */
+/** Finds the CSI plugins among the plugins of the local Docker Engine, and remembers them while the Engine is down. */
 public final class EnginePlugins implements DriverSource {
 
   private static final Logger log = LoggerFactory.getLogger(EnginePlugins.class);

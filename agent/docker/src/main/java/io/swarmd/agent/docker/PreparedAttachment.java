@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Controls a task that holds an address for a container which a user starts beside Podman. The task runs nothing: it keeps the
- * container's network namespace until the container is removed, and then gives the address back.
+ * Controls a task that holds an address for a container which a user starts with Podman. The task runs nothing: it keeps the
+ * container's network namespace until the container is removed, and then releases the address.
  */
 public final class PreparedAttachment implements TaskController {
 

@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * Prepares network namespaces for containers in the same way as for processes. Podman has no network plugins, but it can start a
- * container in a namespace that exists. Overlay networks, names and published ports are then those of the namespace.
+ * container in an existing namespace. Overlay networks, names and published ports are then those of the namespace.
  */
 record PreparedNetworks(TaskNetworks networks, TaskFiles files) {
 

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * For whom a spec is judged.
+ * The team and policy that a spec is checked against.
  *
  * @param service the spec if it is that of a service, else an empty one
  */

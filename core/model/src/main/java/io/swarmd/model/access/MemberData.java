@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The checked fields that give a member's tasks data: mounts, volumes, secrets and configs (teams sheet, 3.2). */
+/** Checks a team member's mounts, volumes, secrets and configs (teams sheet, 3.2). */
 final class MemberData {
 
   private static final Pattern VOLUME_NAME = Pattern.compile("[\\w.*-]+");

@@ -29,8 +29,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The class of every field of the specs that members write (teams sheet, 3.2). A field that is missing here is refused. Fields go
- * by their paths, as a {@code Driver} of logs is not one of secrets.
+ * Classifies every field of the specs that team members write (teams sheet, 3.2). An unlisted field is rejected. Fields are
+ * identified by path, as a log {@code Driver} is not a secret {@code Driver}.
  */
 final class MemberFields {
 

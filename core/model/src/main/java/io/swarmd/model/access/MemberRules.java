@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether a team may have a spec (teams sheet, section 3). It judges the whole spec, never a difference, by the table in
- * {@link MemberFields}. Whose the object is, is the caller's question. Pure.
+ * Decides whether a team may use a spec (teams sheet, section 3). It checks the whole spec, never a diff, against the table in
+ * {@link MemberFields}. The caller checks who owns the object. Pure.
  */
 public final class MemberRules {
 

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 
 /**
- * Refuses services of members that never fit their team's quota (teams sheet, 7.3). {@link MemberFields} refuses the fields and
+ * Rejects members' services that can never fit their team's quota (teams sheet, 7.3). {@link MemberFields} rejects the fields and
  * labels that would lift a limit. Pure.
  */
 public final class QuotaRules {

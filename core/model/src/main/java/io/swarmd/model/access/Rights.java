@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a caller may do. Roles add up.
+ * The permissions of a caller. Roles add up.
  *
  * @param admin may do everything
  * @param operator sees what a viewer sees, and changes nodes

@@ -1,7 +1,7 @@
 package io.swarmd.model.access;
 
 /**
- * How teams share what is limited, such as the addresses of a common network (teams sheet, 7.4). A fixed part for each would be
+ * Divides a limited resource among teams, such as the addresses of a shared network (teams sheet, 7.4). Fixed shares would be
  * tiny with many teams, and mostly unused. So a team gets up to two thirds of what the others leave. Pure.
  */
 public final class Share {

@@ -1,2 +1,2 @@
-/** Who may do what in a cluster that several teams share. */
+/** Access control for a cluster that several teams share. */
 package io.swarmd.model.access;

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One setting of containers that a label of their service has, such as {@code swarmd.shm-size=64m}. It is called like the
- * attribute of Compose files, with hyphens, and has the value that is written there in one line.
+ * A container setting that a service label provides, such as {@code swarmd.shm-size=64m}. It is named like the Compose attribute,
+ * with hyphens, and takes that attribute's value on one line.
  *
  * @param <T> what the value is read as
  */

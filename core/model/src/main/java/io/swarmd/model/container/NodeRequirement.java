@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a node has to be able to do for containers whose service has {@link ContainerSetting}s.
+ * The capabilities that a node needs for a service with {@link ContainerSetting}s.
  *
  * @param text the labels as the user wrote them
  * @param settings never empty

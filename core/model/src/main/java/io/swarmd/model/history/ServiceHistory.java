@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The versions of a service. Former ones lie in a resource that has the service's id; the present one is the service itself, with
- * the status of its update. So a history is written only when a spec changes. Pure.
+ * The versions of a service. Previous ones are stored in a resource that has the service's id; the current one is the service
+ * itself, with its update status. So the history is written only when a spec changes. Pure.
  */
 public final class ServiceHistory {
 

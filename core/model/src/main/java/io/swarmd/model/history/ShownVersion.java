@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * A version of a service in words that may be shown to everybody who may see the service. Pure.
+ * Describes a version of a service, in text that anyone who may see the service may read. Pure.
  *
  * @param since the default instance when it is not known
  * @param changes what it changed; empty for the oldest

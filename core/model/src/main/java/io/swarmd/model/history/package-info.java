@@ -1,2 +1,2 @@
-/** The versions of a service: what they were, how they differ, and the way back to one. */
+/** The versions of a service: their history, their differences, and rollback to one of them. */
 package io.swarmd.model.history;

@@ -1,8 +1,7 @@
 package io.swarmd.model.image;
 
 /**
- * The name of an image with all that Docker adds to short ones, so that {@code nginx} and {@code docker.io/library/nginx:latest}
- * are equal.
+ * A fully qualified image name, so that {@code nginx} and {@code docker.io/library/nginx:latest} are equal.
  *
  * @param host the registry; {@code docker.io} for Docker Hub
  * @param path the repository at the registry

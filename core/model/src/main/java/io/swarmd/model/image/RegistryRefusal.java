@@ -3,7 +3,7 @@ package io.swarmd.model.image;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Why a pull failed. Engines pass on only a text. Pure. */
+/** Classifies why a pull failed, from the error text: Engines report nothing else. Pure. */
 public enum RegistryRefusal {
 
   /** Too many requests. */

@@ -6,7 +6,7 @@ import io.swarmd.model.address.Subnet;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Whether a router that translates addresses stands between a node and the managers. Pure. */
+/** Detects whether a node is behind NAT, as seen from the managers. Pure. */
 public final class NodeSite {
 
   private static final List<Subnet> LOOPBACK = subnets("127.0.0.0/8", "::1/128");

@@ -1,2 +1,2 @@
-/** Which nodes are better for a task (scheduling sheet, 2.2). */
+/** Ranks the nodes for a task (scheduling sheet, 2.2). */
 package io.swarmd.model.placement;

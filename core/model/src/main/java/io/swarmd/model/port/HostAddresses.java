@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The addresses of its machines on which a service's published ports answer, where a label names them. Docker drops the
- * address of {@code 127.0.0.1:80:80} before it reaches a manager (docs/reference/labels.md).
+ * The host addresses that a label binds a service's published ports to. Docker drops the address of {@code 127.0.0.1:80:80}
+ * before it reaches a manager (docs/reference/labels.md).
  */
 public final class HostAddresses {
 

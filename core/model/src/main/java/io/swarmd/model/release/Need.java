@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Something that managers before a release would ignore or end on. Pure.
+ * A feature that managers before some release would ignore or crash on. Pure.
  *
  * @param what in words for users, such as "label swarmd.schedule of service nightly"
  */

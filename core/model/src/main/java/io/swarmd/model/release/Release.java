@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * What a swarmd understands. Releases are numbered from 1, and a node may report a later one than this program knows.
+ * A release of swarmd. Releases are numbered from 1, and a node may report a later one than this program knows.
  *
  * @param number a release understands all that those with lower numbers do
  */

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Where a task counts its requests: the label {@code swarmd.canary.errors}, as in
- * {@code 9090/metrics requests_total{code=~"5.."} requests_total}. Pure.
+ * The Prometheus counters of a task's errors and requests, from the label {@code swarmd.canary.errors}, as in {@code 9090/metrics
+ * requests_total{code=~"5.."} requests_total}. Pure.
  *
  * @param path of the task's Prometheus page, with its leading slash
  */

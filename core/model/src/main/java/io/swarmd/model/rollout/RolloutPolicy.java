@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How the labels of a service want new versions to be tried (orchestration sheet, 23.1). Pure.
+ * The rollout settings from a service's labels (orchestration sheet, 23.1). Pure.
  *
  * @param canaries how many slots change first; empty for blue-green
  * @param promoteAfter empty if only users promote

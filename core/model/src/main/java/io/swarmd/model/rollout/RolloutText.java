@@ -4,7 +4,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.v1.Rollout;
 import java.util.Optional;
 
-/** Says how far a rollout has come. Pure. */
+/** Describes the progress of a rollout. Pure. */
 public final class RolloutText {
 
   private RolloutText() {}

@@ -6,7 +6,7 @@ import io.swarmd.api.v1.Rollout;
 import io.swarmd.model.task.Slot;
 import java.util.Collections;
 
-/** What a task is in the rollouts of its service. Pure. */
+/** The role of a task in its service's rollout. Pure. */
 public enum TaskRole {
 
   /** It gets traffic and is no canary. All tasks of other services are. */

@@ -1,8 +1,7 @@
 package io.swarmd.model.scaling;
 
 /**
- * What the tasks of a service use of one resource. Tasks that are neither measured nor silent are young: they do not run yet, or
- * have just begun.
+ * The usage of one resource by a service's tasks. Tasks that are neither measured nor silent are starting or have just started.
  *
  * @param percentSum of the measured tasks, each as its target counts it
  * @param silent tasks that should have metrics by now, and have none

@@ -12,11 +12,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a service is scaled by load, as its labels say it (orchestration sheet, 22.1): ours, or those of the helper
- * docker-swarm-autoscaler.
+ * The autoscaling settings from a service's labels (orchestration sheet, 22.1): ours, or those of docker-swarm-autoscaler.
  *
  * @param targets one or two
- * @param ofHelper whether a helper may be there that does the same
+ * @param ofHelper whether docker-swarm-autoscaler may be running too
  */
 public record Scaling(List<ScalingTarget> targets, long min, long max, boolean ofHelper) {
 

@@ -5,7 +5,7 @@ import io.swarmd.api.Resources;
 import io.swarmd.api.v1.CountChange.Cause;
 
 /**
- * How much of a resource a task should use.
+ * The target usage of one resource per task.
  *
  * @param percent of its reservation, else of its limit, else of one processor
  */

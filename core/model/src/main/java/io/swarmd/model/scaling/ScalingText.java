@@ -6,7 +6,7 @@ import io.swarmd.model.schedule.EffectiveService;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Says why a service has as many tasks as it has, in the same words for the command line and the web UI. Pure. */
+/** Explains a service's replica count, in the same words for the command line and the web UI. Pure. */
 public final class ScalingText {
 
   private ScalingText() {}

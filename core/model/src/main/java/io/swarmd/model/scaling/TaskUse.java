@@ -3,7 +3,7 @@ package io.swarmd.model.scaling;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What the tasks of services that are scaled by load use. Thread-safe; it does not block. */
+/** Provides the resource usage of autoscaled services' tasks. Thread-safe; it does not block. */
 @FunctionalInterface
 public interface TaskUse {
 

@@ -1,2 +1,2 @@
-/** How many tasks a service needs for its load. */
+/** Computes the replica count of a service from its load. */
 package io.swarmd.model.scaling;

@@ -13,8 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The times that a cron expression names, read as the helpers for Docker's swarm mode read it: {@code 0 3 * * *}, with seconds in
- * front if there are six fields, {@code @daily}, {@code @every 1h30m}, {@code CRON_TZ=Europe/Berlin 0 3 * * *}.
+ * A cron expression, parsed as third-party schedulers for swarm mode parse it: {@code 0 3 * * *}, with seconds in front if there
+ * are six fields, {@code @daily}, {@code @every 1h30m}, {@code CRON_TZ=Europe/Berlin 0 3 * * *}.
  */
 public final class Cron {
 

@@ -9,7 +9,7 @@ import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRules;
 import java.util.Optional;
 
-/** Finds the times of cron fields in a time zone, whose clocks are set twice a year. Pure. */
+/** Finds the times that match cron fields in a time zone, across daylight saving changes. Pure. */
 final class CronCalendar {
 
   private CronCalendar() {}

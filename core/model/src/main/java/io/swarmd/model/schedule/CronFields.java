@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The fields of a cron expression, each as a set of bits. It knows the times on a clock that is never set.
+ * The fields of a cron expression, each as a bit set. It ignores daylight saving time.
  *
  * @param eitherDay whether days of the month and of the week are both restricted: a day then needs to fit one of them
  */

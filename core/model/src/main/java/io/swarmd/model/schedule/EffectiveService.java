@@ -17,8 +17,8 @@ import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.startorder.StartOrder;
 
 /**
- * What a service asks of its tasks at present. That differs from its spec while it is stopped, and if it runs by a schedule: then
- * it is a job that does what its last run began with (orchestration sheet, section 21). Pure.
+ * The service as its tasks should run it now. It differs from the spec while the service is stopped, or if it has a schedule:
+ * then it is a job with the settings that its last run began with (orchestration sheet, section 21). Pure.
  */
 public final class EffectiveService {
 

@@ -21,11 +21,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A command that runs in one task of a service by the clock, as the labels {@code ofelia.job-exec.*} say it (orchestration sheet,
- * 21.5). Pure.
+ * A scheduled command that runs in one task of a service, from the labels {@code ofelia.job-exec.*} (orchestration sheet, 21.5).
+ * Pure.
  *
  * @param command has no user if the labels name none
- * @param noOverlap whether a time is passed over while the last run goes on
+ * @param noOverlap whether a run is skipped while the last one is still running
  */
 public record ExecJob(String name, Schedule schedule, TaskCommand command, boolean noOverlap) {
 

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where the runs of a service's {@link ExecJob}s are stored: in a resource of their own, so that a run neither changes the
- * version of the service under a user's update, nor wakes the loops that follow services. Pure.
+ * Stores the runs of a service's {@link ExecJob}s in a separate resource, so that a run neither changes the version of the
+ * service under a user's update, nor wakes the loops that follow services. Pure.
  */
 public final class ExecRuns {
 

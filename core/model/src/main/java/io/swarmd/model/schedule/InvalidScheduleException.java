@@ -1,6 +1,6 @@
 package io.swarmd.model.schedule;
 
-/** A schedule that cannot be read or never comes; the message is shown to users. */
+/** A schedule that cannot be parsed or never fires; the message is shown to users. */
 public final class InvalidScheduleException extends IllegalArgumentException {
 
   InvalidScheduleException(String message) {

@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The times of a schedule at a moment, by what is stored of it (orchestration sheet, 21.1). Pure.
+ * Computes which time of a schedule is due, from its stored state (orchestration sheet, 21.1). Pure.
  *
  * @param noted what to store before a run begins; with that, the due time is never due again
  * @param due the time to run now

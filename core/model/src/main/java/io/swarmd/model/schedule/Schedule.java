@@ -13,13 +13,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * When a service runs, as its labels say it (docs/services/schedules.md): ours, or those of the helper swarm-cronjob.
+ * The schedule from a service's labels (docs/services/schedules.md): ours, or those of swarm-cronjob.
  *
  * @param text tells it from another schedule
  * @param replaces whether a run ends the one before it, if that still goes on; otherwise the new one is left out
  * @param late how late a missed run may start
  * @param replicas for services that are not jobs, if a label says how many tasks a run has
- * @param ofHelper whether a helper may be there that does the same
+ * @param ofHelper whether swarm-cronjob may be running too
  */
 public record Schedule(String text, Cron times, boolean replaces, Duration late, OptionalLong replicas, boolean ofHelper) {
 

@@ -1,2 +1,2 @@
-/** When services run by the clock, and when they rest. */
+/** Scheduled and stopped services. */
 package io.swarmd.model.schedule;

@@ -17,7 +17,7 @@ public final class AdviceRule {
   private static final String SWARM_CRONJOB = "swarm.cronjob.enable";
 
   /** Labels by which a new version waits for its promotion. */
-  private static final List<String> CAREFUL_UPDATES = List.of("swarmd.canary", "swarmd.update");
+  private static final List<String> ROLLOUT_LABELS = List.of("swarmd.canary", "swarmd.update");
 
   private AdviceRule() {}
 
@@ -30,7 +30,7 @@ public final class AdviceRule {
         || spec.getAnnotations().containsLabels(SWARM_CRONJOB) || EngineNeed.of(task).isPresent()
         || ExecJob.isEnabled(spec) || Scaling.isSet(spec.getAnnotations())
         || NodeRequirement.of(spec.getAnnotations()).isPresent()
-        || CAREFUL_UPDATES.stream().anyMatch(spec.getAnnotations()::containsLabels)
+        || ROLLOUT_LABELS.stream().anyMatch(spec.getAnnotations()::containsLabels)
         || Available.asksForAny(Available.reservedBy(task));
   }
 }

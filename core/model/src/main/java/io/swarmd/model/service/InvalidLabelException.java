@@ -1,6 +1,6 @@
 package io.swarmd.model.service;
 
-/** A label of a service cannot be followed. The message is for its user. */
+/** A service label has an invalid value. The message is shown to the user. */
 public final class InvalidLabelException extends RuntimeException {
 
   private static final long serialVersionUID = 1;

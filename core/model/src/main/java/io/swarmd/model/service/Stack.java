@@ -2,7 +2,7 @@ package io.swarmd.model.service;
 
 import io.swarmd.api.Annotations;
 
-/** The stack that an object was deployed with, as clients of Docker say it by a label. */
+/** Reads an object's stack from the label that Docker clients set. */
 public final class Stack {
 
   public static final String LABEL = "com.docker.stack.namespace";

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The services that have to be ready before another one starts, as a label of that one names them: {@code
- * db:service_healthy:restart,cache} (docs/services/services.md). It is {@code depends_on} of Compose files.
+ * The services that must be ready before a service starts, from its label: {@code db:service_healthy:restart,cache}
+ * (docs/services/services.md). It is {@code depends_on} of Compose files.
  */
 public final class StartOrder {
 

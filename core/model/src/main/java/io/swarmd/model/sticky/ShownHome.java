@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Where the data of a slot is, and what its task does, for people. Pure.
+ * Describes for users where a slot's data is and what its task is doing. Pure.
  *
  * @param node the name of the node that has the data
  */

@@ -19,7 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the label {@code swarmd.sticky} asks for. Pure. */
+/** The mode that the label {@code swarmd.sticky} selects. Pure. */
 public enum Sticky {
   /** Tasks go to any node. */
   OFF,

@@ -19,7 +19,7 @@ import io.swarmd.model.task.TaskTemplate;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Gives services another spec, which the orchestrator then brings to their tasks. Pure. */
+/** Replaces the spec of a service; the orchestrator then updates its tasks. Pure. */
 public final class SpecChange {
 
   private SpecChange() {}

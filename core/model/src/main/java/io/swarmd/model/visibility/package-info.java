@@ -1,2 +1,2 @@
-/** Which parts of stored objects may leave a manager. */
+/** Decides which fields of stored objects may leave a manager. */
 package io.swarmd.model.visibility;

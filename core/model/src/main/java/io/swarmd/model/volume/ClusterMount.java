@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A place where a task wants a cluster volume.
+ * A task's mount of a cluster volume.
  *
  * @param volumeId the volume that was chosen for it
  */

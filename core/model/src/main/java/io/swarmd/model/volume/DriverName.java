@@ -1,6 +1,6 @@
 package io.swarmd.model.volume;
 
-/** The name of a CSI plugin. Docker Engines add {@code :latest} to those of their plug-ins, and users leave it out. */
+/** The name of a CSI plugin. Docker Engines add {@code :latest} to those of their plugins, and users leave it out. */
 public final class DriverName {
 
   private static final String LATEST = ":latest";

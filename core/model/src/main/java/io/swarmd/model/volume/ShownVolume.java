@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How far a cluster volume is, for people. Pure.
+ * Describes the state of a cluster volume for users. Pure.
  *
  * @param state in the terms of docker, such as {@code created}
  * @param reason why it waits, in one line; empty if there is nothing to say

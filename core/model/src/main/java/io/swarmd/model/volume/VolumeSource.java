@@ -4,7 +4,7 @@ import io.swarmd.api.VolumeSpec;
 import java.util.List;
 
 /**
- * Which cluster volumes a mount asks for.
+ * The source of a cluster mount: one volume, or a group.
  *
  * @param name of the volume, or of a group whose volumes can stand for each other
  */

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Where a volume is: made or not, and on which nodes. On a node it goes through the states PENDING_PUBLISH, PUBLISHED,
- * PENDING_NODE_UNPUBLISH and PENDING_UNPUBLISH, and may leave out those in the middle. Then the node is off the list.
+ * Reads whether a volume is created, and on which nodes it is published. On a node it goes through PENDING_PUBLISH, PUBLISHED,
+ * PENDING_NODE_UNPUBLISH and PENDING_UNPUBLISH, and may skip the middle states. Then the node's entry is removed.
  */
 public final class VolumeStates {
 

@@ -58,7 +58,7 @@ public final class Scaler extends Reconciler<String> {
     Memory memory = Memory.NONE;
     /** Becomes the memory once the write in flight is committed. */
     Optional<Memory> written = Optional.empty();
-    int looksWithOtherReason;
+    int reconcilesWithOtherReason;
     /** By task. Stored times may be in the future after a clock change, so they are capped at the first reconcile. */
     Map<String, Instant> runningSince = Map.of();
   }
@@ -134,18 +134,19 @@ public final class Scaler extends Reconciler<String> {
 
   private void follow(Service service, Watched known, Decision decision, Instant now) {
     ScalingStatus.Builder status = service.getScaling().toBuilder().setReason(decision.reason());
-    known.looksWithOtherReason = decision.reason() == service.getScaling().getReason() ? 0 : known.looksWithOtherReason + 1;
+    known.reconcilesWithOtherReason = decision.reason() == service.getScaling().getReason() ? 0 : known.reconcilesWithOtherReason
+        + 1;
     if (decision.count() != count(service)) {
       known.written = Optional.of(decision.memory());
-      known.looksWithOtherReason = 0;
+      known.reconcilesWithOtherReason = 0;
       status.setLastChange(CountChange.newBuilder().setFrom(count(service)).setTo(decision.count())
           .setAt(WireTime.timestamp(now)).setCause(decision.cause()).setPercent((int) Math.round(decision.percent())));
       store(service.toBuilder().setSpec(RequestedReplicas.withCount(service.getSpec(), decision.count())).setScaling(status));
       return;
     }
     known.memory = decision.memory();
-    if (known.looksWithOtherReason >= RECONCILES_FOR_REASON) {
-      known.looksWithOtherReason = 0;
+    if (known.reconcilesWithOtherReason >= RECONCILES_FOR_REASON) {
+      known.reconcilesWithOtherReason = 0;
       store(service.toBuilder().setScaling(status));
     }
   }

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 
 /**
  * Checks what a member sends to the Engine of a task. Nodes keep such calls inside the task's container, but a privileged command
- * could leave it. So the body of a call that creates a command is held back until all of it is checked. For one connection.
+ * could leave it. So the body of a call that creates a command is held back until it is fully checked. For one connection.
  */
 final class ExecRequest {
 

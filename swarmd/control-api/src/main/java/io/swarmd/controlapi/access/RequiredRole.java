@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Who may call a gRPC method at all (teams sheet, 2.1). A method that is not listed is for admins. One that is listed for others
- * must itself give them only what they may see: by {@code Calls}, or by {@code VisibleObjects}.
+ * The role that each gRPC method requires (teams sheet, 2.1). An unlisted method is for admins. A method that is open to other
+ * roles must filter its own results, through {@code Calls} or {@code VisibleObjects}.
  */
 public enum RequiredRole {
 

@@ -15,7 +15,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.access.VisibleObjects;
 
-/** Which tasks a member may read the logs of, or connect to (teams sheet, 2.5). Pure. */
+/** Decides which tasks a team member may read the logs of, or connect to (teams sheet, 2.5). Pure. */
 final class TaskTargets {
 
   private final User user;

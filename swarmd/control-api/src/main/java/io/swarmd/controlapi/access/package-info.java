@@ -1,2 +1,2 @@
-/** Keeps the access policy, and holds calls to it. */
+/** Stores and enforces the access policy. */
 package io.swarmd.controlapi.access;

@@ -11,7 +11,7 @@ import io.swarmd.store.access.AuditNote;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** Who makes a call, for the audit log. */
+/** Identifies the caller for the audit log. */
 public final class Author {
 
   /** The name of the called method, while the cluster is audited. */

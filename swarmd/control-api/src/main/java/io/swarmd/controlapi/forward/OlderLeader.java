@@ -31,7 +31,7 @@ import java.util.function.Function;
 
 /**
  * Guards calls that a follower forwards to a leader of an older release. That leader accepts labels and fields that it does not
- * know, and ignores them. So the follower refuses them in its place.
+ * know, and ignores them. So the follower rejects them in its place.
  */
 record OlderLeader(Store store, Node node) {
 

@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** Reports containers that join or leave networks. There are no such events while the Engine is away. */
+/** Reports containers that join or leave networks. There are no such events while the Engine is down. */
 public final class NetworkEvents implements AutoCloseable {
 
   private static final Duration PAUSE = Duration.ofSeconds(1);

@@ -3,7 +3,7 @@ package io.swarmd.agent.docker.engine;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** Changes requests to an Engine in their JSON form. */
+/** Edits the JSON of requests to an Engine. */
 public final class RequestJson {
 
   private RequestJson() {}

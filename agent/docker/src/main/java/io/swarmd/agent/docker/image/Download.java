@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** One pull by the Engine, from whatever registry. It ends by {@link #close}, or when there is no progress for some minutes. */
+/** One image pull by the Engine, from any registry. It ends on {@link #close}, or after some minutes without progress. */
 public final class Download extends AnswerStream<PullResponseItem> {
 
   private static final int STALLED_MINUTES = 5;

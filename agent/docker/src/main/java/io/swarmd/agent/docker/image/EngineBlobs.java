@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds layers of an image in others that the Engine has. An Engine asks for a layer that it has if it got that from a registry,
- * where compressed layers have other digests.
+ * Finds an image's layers in other local images. An Engine requests a layer that it already has if it pulled that layer from a
+ * registry, because compressed layers have different digests.
  */
 final class EngineBlobs implements ReceivedImage.LocalBlobs {
 

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * The images of the node's Engine by all that names them. Some Engines forget the digest of an image that did not come from a
- * registry, so manifests that were once made or received are remembered here.
+ * Finds local images by id, tag or digest. Some Engines forget the digest of an image that did not come from a registry, so
+ * manifests that were once made or received are remembered here.
  */
 final class EngineImages {
 

@@ -29,7 +29,7 @@ import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives images of the node's Engine to other nodes, and gets theirs. Thread-safe. */
+/** Sends local images to other nodes, and fetches images from them. Thread-safe. */
 public final class ImageExchange implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ImageExchange.class);

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Answers managers that ask about the images of this node's Engine. */
+/** Answers the managers' requests for local images. */
 final class ImageRequestHandler implements OfferedImages {
 
   private static final int BUFFER = 1 << 17;

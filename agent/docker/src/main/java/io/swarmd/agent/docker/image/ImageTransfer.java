@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 
-/** Gets one image from other nodes. The Engine pulls it from this node's own registry, which reads what the Engine lacks. */
+/** Fetches one image from other nodes. The Engine pulls it from the loopback registry, which fetches the missing blobs. */
 public final class ImageTransfer implements BlobSources {
 
   /** The Engine gives up a layer after some failures, though the right bytes are here by then. */

@@ -6,7 +6,7 @@ import io.swarmd.api.v1.ReadImageRequest;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What the leader has said about who may read images of this node. The earliest are forgotten first. Thread-safe. */
+/** Stores the leader's permits to read this node's images. The oldest are evicted first. Thread-safe. */
 final class ReadPermits {
 
   private static final int MOST = 10_000;

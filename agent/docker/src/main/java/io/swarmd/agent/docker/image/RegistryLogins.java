@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logins of this node for registries, for tasks that bring none that is taken. They come from the programs that
- * {@code docker} uses on this machine too, as its {@code config.json} names them.
+ * Provides this node's registry credentials, for tasks that have none or whose own are rejected. They come from the credential
+ * helpers that the {@code config.json} of {@code docker} names.
  */
 public final class RegistryLogins {
 

@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** Tells users how much of an image has come. Each report is a write of the managers, so there are few. Thread-safe. */
+/** Reports the progress of an image transfer. Reports are rare, as each is a write on the managers. Thread-safe. */
 final class TransferProgress {
 
   private static final int MEGABYTE = 1_000_000;

@@ -1,2 +1,2 @@
-/** Images of the node's Engine: what other nodes get from it, and what it gets from them. */
+/** Exchanges images between the local Engine and other nodes. */
 package io.swarmd.agent.docker.image;

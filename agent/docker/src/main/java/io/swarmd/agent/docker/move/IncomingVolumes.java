@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets the volumes of one task from the node that it names. Every failure is temporary: the task waits with the reason, and never
- * starts without its data. One thread calls at a time, but any may cancel.
+ * Fetches a task's volumes from the node that the task names. Every failure is temporary: the task waits, shows the reason, and
+ * never starts without its data. One thread calls at a time, but any thread may cancel.
  */
 public final class IncomingVolumes {
 

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * The files of a volume on this machine's disk, read and written by GNU tar. An Engine's archive call would skip what it cannot
- * read, and drop ACLs and holes. Calls block.
+ * Reads and writes the files of a local volume with GNU tar. An Engine's archive call would skip what it cannot read, and drop
+ * ACLs and holes. Calls block.
  */
 final class VolumeFiles implements AutoCloseable {
 

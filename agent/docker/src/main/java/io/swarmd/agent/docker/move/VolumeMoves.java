@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives volumes to other nodes, keeps the records of copies, and deletes old ones. It keeps apart what must not happen to one
- * volume at a time: a copy that comes in, a deletion, and the start of a task. Thread-safe.
+ * Sends volumes to other nodes, records copies, and deletes old ones. An incoming copy, a deletion and the start of a task never
+ * overlap on one volume. Thread-safe.
  */
 public final class VolumeMoves implements AutoCloseable {
 

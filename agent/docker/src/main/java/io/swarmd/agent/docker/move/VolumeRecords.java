@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The node's records of copies, a file for each volume. A change is on the disk when its call returns. */
+/** Stores the records of volume copies, one file per volume. A change is on disk when its call returns. */
 final class VolumeRecords {
 
   /** On a volume that came in: the task that it was copied for. */

@@ -15,7 +15,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** A volume between two nodes: a beginning, a tar archive in pieces, and an end mark with the checksum. */
+/** The wire format of a volume copy: a header, a tar archive in chunks, and an end marker with the checksum. */
 final class VolumeStream {
 
   static final int PIECE_BYTES = 128 << 10;

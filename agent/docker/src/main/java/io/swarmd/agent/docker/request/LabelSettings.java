@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Adds to the request for a container what labels of its service ask for (docs/reference/labels.md). */
+/** Adds the settings from a service's labels to the request that creates a container (docs/reference/labels.md). */
 final class LabelSettings {
 
   private static final ObjectMapper JSON = new ObjectMapper();

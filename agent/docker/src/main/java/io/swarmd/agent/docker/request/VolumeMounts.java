@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The cluster volumes of a task. This node has mounted them, so the Engine takes them for folders and devices of the machine.
+ * The cluster volumes of a task. This node has mounted them, so the Engine sees them as host directories and devices.
  *
  * @param folders mounts of type bind
  */
