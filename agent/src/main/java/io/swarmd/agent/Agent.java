@@ -6,9 +6,8 @@ import io.swarmd.agent.database.TaskDatabase;
 import io.swarmd.agent.dispatch.DispatcherClient;
 import io.swarmd.agent.dispatch.DispatcherConnections;
 import io.swarmd.agent.exec.TaskExecutor;
-import io.swarmd.agent.image.ManagersImages;
 import io.swarmd.agent.logs.LogPublishing;
-import io.swarmd.agent.move.ManagersVolumes;
+import io.swarmd.agent.network.NetworkListener;
 import io.swarmd.agent.session.NodeNews;
 import io.swarmd.agent.session.SessionLoop;
 import io.swarmd.agent.usage.MeasuredTask;
@@ -25,7 +24,9 @@ import io.swarmd.api.TaskStatus;
 import io.swarmd.api.TasksMessage;
 import io.swarmd.api.v1.ConnectionRequest;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.api.v1.OpenConnection.ToCase;
 import io.swarmd.api.v1.ReportUsageResponse;
+import io.swarmd.csi.ControllerCalls;
 import io.swarmd.csi.NodeStorage;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
@@ -56,6 +57,7 @@ public final class Agent implements AutoCloseable {
   private enum Phase { NEW, STARTED, ENDED }
 
   private final AgentSettings settings;
+  private final NodeFeatures features;
   private final TaskExecutor executor;
   private final NodeStorage storage;
   private final AgentListener listener;
@@ -80,10 +82,11 @@ public final class Agent implements AutoCloseable {
       TaskExecutor executor,
       TaskDatabase database,
       AgentListener listener) {
-    this(environment, settings, connections, executor, NodeStorage.NONE, database, listener);
+    this(environment, settings, new NodeFeatures(connections), executor, NodeStorage.NONE, database, listener);
   }
 
   /**
+   * @param features has the connections to the managers, and what answers their calls
    * @param executor runs the tasks; the agent does not close it
    * @param storage mounts cluster volumes; the agent does not close it
    * @param database the tasks of earlier runs; the agent closes it
@@ -91,12 +94,13 @@ public final class Agent implements AutoCloseable {
   public Agent(
       Environment environment,
       AgentSettings settings,
-      DispatcherConnections connections,
+      NodeFeatures features,
       TaskExecutor executor,
       NodeStorage storage,
       TaskDatabase database,
       AgentListener listener) {
     this.settings = settings;
+    this.features = features;
     this.storage = storage;
     this.executor = executor;
     this.listener = listener;
@@ -104,9 +108,9 @@ public final class Agent implements AutoCloseable {
     this.sessionLoop = environment.newLoop("agent-session");
     this.workerLoop = environment.newLoop("agent-worker");
     this.logs = new LogPublishing(environment);
-    this.connections = new TaskConnections(connections, storage, executor::images, executor::volumes);
+    this.connections = new TaskConnections(features.connections(), features::handler);
     this.session = new SessionLoop(
-        sessionLoop, environment, settings.times(), connections, this::describe, new SessionEvents());
+        sessionLoop, environment, settings.times(), features.connections(), this::describe, new SessionEvents());
     this.worker = new Worker(
         workerLoop,
         environment,
@@ -126,9 +130,10 @@ public final class Agent implements AutoCloseable {
     worker.watch(TaskWatcher.both(TaskWatcher.both(logs, this.connections), usage));
     worker.useStorage(storage, volume ->
         CompletableFuture.supplyAsync(() -> session.report(volume), sessionLoop).thenCompose(heard -> heard));
-    executor.setAttachments(attachments());
-    executor.setImages(new ManagersImages(connections));
-    executor.setVolumes(new ManagersVolumes(connections));
+    features.setAttachments(attachments());
+    // A failure of the CSI plugin is an answer.
+    features.handle(ToCase.DRIVER, (request, answer) ->
+        answer.write(storage.call(request.getDriver()).exceptionally(ControllerCalls::failed).join().toByteArray()));
     storage.onChange(this::describeAgain);
   }
 
@@ -287,6 +292,7 @@ public final class Agent implements AutoCloseable {
     }
 
     @Override
+    @SuppressWarnings("deprecation")
     public void news(NodeNews news) {
       if (!news.managers().isEmpty()) {
         listener.managers(news.managers());
@@ -322,12 +328,12 @@ public final class Agent implements AutoCloseable {
 
     @Override
     public void networks(NetworksMessage message) {
-      executor.setNetworks(message);
+      features.networks().ifPresent(networks -> networks.setNetworks(message));
     }
 
     @Override
     public void networksUntold() {
-      executor.networksUntold();
+      features.networks().ifPresent(NetworkListener::networksUnsupported);
     }
 
     @Override

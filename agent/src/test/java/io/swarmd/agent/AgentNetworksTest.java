@@ -8,6 +8,7 @@ import io.swarmd.agent.worker.ScriptedExecutor;
 import io.swarmd.api.v1.CarriedNetwork;
 import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.csi.NodeStorage;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.testtools.Seeds;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The executor receives the managers' network updates complete and in order, even if streams and sessions break. */
+/** A listener receives the managers' network updates complete and in order, even if streams and sessions break. */
 class AgentNetworksTest {
 
   private static final int SEEDS = 200;
@@ -33,8 +34,10 @@ class AgentNetworksTest {
   private final ScriptedExecutor executor = new ScriptedExecutor();
 
   private void start() {
-    new Agent(environment, AgentSettings.defaults(), dispatcher, executor, new MemoryTaskDatabase(), AgentListener.NONE)
-        .start();
+    NodeFeatures features = new NodeFeatures(dispatcher);
+    features.onNetworks(executor);
+    new Agent(environment, AgentSettings.defaults(), features, executor, NodeStorage.NONE, new MemoryTaskDatabase(),
+        AgentListener.NONE).start();
     environment.runDue();
   }
 

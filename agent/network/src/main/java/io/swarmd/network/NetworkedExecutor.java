@@ -3,18 +3,13 @@ package io.swarmd.network;
 import io.swarmd.agent.exec.TaskController;
 import io.swarmd.agent.exec.TaskDependencies;
 import io.swarmd.agent.exec.TaskExecutor;
-import io.swarmd.agent.image.ClusterImages;
-import io.swarmd.agent.image.OfferedImages;
-import io.swarmd.agent.move.OfferedVolumes;
-import io.swarmd.agent.move.RemoteVolumes;
-import io.swarmd.agent.network.Attachments;
+import io.swarmd.agent.network.NetworkListener;
 import io.swarmd.agent.network.TaskNetworks;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.model.network.NetworkTraits;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -25,7 +20,7 @@ import java.util.concurrent.Executors;
  * networks when tasks end. The wrapped executor connects its tasks itself. When managers send no network state, as those of
  * Docker Engine do, tasks with overlay networks are refused, since they could not reach tasks on other nodes.
  */
-public final class NetworkedExecutor implements TaskExecutor {
+public final class NetworkedExecutor implements TaskExecutor, NetworkListener {
 
   private static final String NO_STATE = "its managers do not say who else is in a network, as those of Docker Engines";
 
@@ -58,38 +53,13 @@ public final class NetworkedExecutor implements TaskExecutor {
   }
 
   @Override
-  public void setAttachments(Attachments attachments) {
-    executor.setAttachments(attachments);
-  }
-
-  @Override
-  public void setImages(ClusterImages images) {
-    executor.setImages(networks.images(images));
-  }
-
-  @Override
-  public Optional<OfferedImages> images() {
-    return executor.images().map(networks::images);
-  }
-
-  @Override
-  public void setVolumes(RemoteVolumes volumes) {
-    executor.setVolumes(volumes);
-  }
-
-  @Override
-  public Optional<OfferedVolumes> volumes() {
-    return executor.volumes();
-  }
-
-  @Override
   public void configure(Node node) {
     networks.configure(node);
     executor.configure(node);
   }
 
   @Override
-  public void networksUntold() {
+  public void networksUnsupported() {
     withoutState = true;
   }
 

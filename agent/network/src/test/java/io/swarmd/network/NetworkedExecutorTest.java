@@ -48,7 +48,7 @@ class NetworkedExecutorTest {
   void whereManagersTellNothingOverlayNetworksAreRefusedAndTheNodeSaysWhy() {
     executor.controller(on("overlay"), null);
 
-    executor.networksUntold();
+    executor.networksUnsupported();
 
     assertThat(missing()).startsWith("its managers do not say who else is in a network");
     assertThatThrownBy(() -> executor.controller(on("overlay"), null))

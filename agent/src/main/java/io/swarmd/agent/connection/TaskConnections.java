@@ -8,25 +8,15 @@ import io.swarmd.agent.access.TaskAccess;
 import io.swarmd.agent.access.TaskConnection;
 import io.swarmd.agent.dispatch.DispatcherConnections;
 import io.swarmd.agent.exec.TaskController;
-import io.swarmd.agent.image.OfferedImages;
-import io.swarmd.agent.move.OfferedVolumes;
 import io.swarmd.agent.worker.TaskWatcher;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.ConnectionOpened;
 import io.swarmd.api.v1.ConnectionRequest;
-import io.swarmd.api.v1.DriverAnswer;
-import io.swarmd.api.v1.DriverCall;
 import io.swarmd.api.v1.FromTask;
-import io.swarmd.api.v1.ImageCall;
-import io.swarmd.api.v1.NetworkProbe;
-import io.swarmd.api.v1.NetworkProbeResult;
 import io.swarmd.api.v1.OpenConnection;
-import io.swarmd.api.v1.TaskCommand;
+import io.swarmd.api.v1.OpenConnection.ToCase;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.ToTask;
-import io.swarmd.api.v1.VolumeCall;
-import io.swarmd.csi.ControllerCalls;
-import io.swarmd.csi.NodeStorage;
 import io.swarmd.model.access.Share;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -35,38 +25,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the connections to this node's tasks. Each connection has its own threads and its own call to the manager that asked for
- * it. Once open, it depends neither on the session nor on the leader. Thread-safe.
+ * Serves connections to this node's tasks, and the managers' calls to the node. Each has its own threads and its own gRPC call
+ * to the manager that asked for it. Once open, it depends neither on the session nor on the leader. Thread-safe.
  */
 public final class TaskConnections implements TaskWatcher, AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(TaskConnections.class);
 
   private final DispatcherConnections managers;
-  private final NodeStorage storage;
-  private final Supplier<Optional<OfferedImages>> images;
-  private final Supplier<Optional<OfferedVolumes>> volumes;
+  private final Function<ToCase, Optional<CallHandler>> handlers;
   private final Map<String, TaskController> tasks = new ConcurrentHashMap<>();
   /** The id of the task behind each open call. */
   private final Map<ManagerCall, String> openCalls = new ConcurrentHashMap<>();
   private final Shares shares = new Shares();
 
-  /**
-   * @param storage the drivers whose controllers managers may call
-   * @param images returns the images that managers may read; called for each connection
-   * @param volumes the same for volumes
-   */
-  public TaskConnections(DispatcherConnections managers, NodeStorage storage, Supplier<Optional<OfferedImages>> images,
-      Supplier<Optional<OfferedVolumes>> volumes) {
+  /** @param handlers finds the handler for a call to the node; asked for each call */
+  public TaskConnections(DispatcherConnections managers, Function<ToCase, Optional<CallHandler>> handlers) {
     this.managers = managers;
-    this.storage = storage;
-    this.images = images;
-    this.volumes = volumes;
+    this.handlers = handlers;
   }
 
   /** Opens a connection; returns at once. */
@@ -87,18 +68,45 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
   }
 
   private void carry(ManagerCall call, ConnectionRequest request) throws InterruptedException {
-    boolean isTaken = shares.take(request.getShare());
+    TaskTunnel tunnel = new TaskTunnel(call);
     openCalls.put(call, request.getTaskId());
     try {
-      Optional<TaskAccess> access = isTaken ? Optional.ofNullable(tasks.get(request.getTaskId())).flatMap(TaskController::access)
-          : Optional.of(new LimitReached(request.getShare()));
-      new TaskTunnel(call, storage, images, volumes).run(request.getConnectionId(), access);
-    } finally {
-      openCalls.remove(call);
-      if (isTaken) {
-        shares.giveBack(request.getShare());
+      call.send(FromTask.newBuilder().setConnectionId(request.getConnectionId()).build());
+      Optional<ToTask> first = call.next();
+      if (first.isPresent()) {
+        serve(first.get().getOpen(), request, tunnel);
       }
+    } catch (IOException | RuntimeException refusal) {
+      tunnel.refuse(refusal.getMessage());
+    } finally {
+      call.complete();
+      openCalls.remove(call);
     }
+  }
+
+  /** Runs until the connection ends. Calls to the node take no share, because the managers limit them. */
+  private void serve(OpenConnection wanted, ConnectionRequest request, TaskTunnel tunnel)
+      throws IOException, InterruptedException {
+    if (request.getTaskId().isEmpty()) {
+      tunnel.answer(wanted, handlers.apply(wanted.getToCase()).orElseThrow(TaskConnections::unsupported));
+      return;
+    }
+    String share = request.getShare();
+    if (!shares.take(share)) {
+      throw share.isEmpty() ? new IllegalStateException(
+          "the node has " + Shares.OF_ADMINS + " connections to its tasks open, the most it takes: try again later")
+          : new IllegalStateException("the share of " + share + " in this node's connections is used up: close some");
+    }
+    try {
+      tunnel.connect(wanted, Optional.ofNullable(tasks.get(request.getTaskId())).flatMap(TaskController::access)
+          .orElseThrow(() -> new IllegalStateException("this task has no process or container to connect to")));
+    } finally {
+      shares.giveBack(share);
+    }
+  }
+
+  private static IllegalStateException unsupported() {
+    return new IllegalStateException("this node does not support this kind of connection: upgrade its swarmd");
   }
 
   @Override
@@ -147,40 +155,7 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
     }
   }
 
-  /** Refuses connections at the limit. */
-  private record LimitReached(String share) implements TaskAccess {
-
-    private IllegalStateException refusal() {
-      if (!share.isEmpty()) {
-        return new IllegalStateException("the share of " + share + " in this node's connections is used up: close some");
-      }
-      return new IllegalStateException(
-          "the node has " + Shares.OF_ADMINS
-              + " connections to its tasks open, the most it takes: try again later");
-    }
-
-    @Override
-    public TaskConnection run(TaskCommand command) {
-      throw refusal();
-    }
-
-    @Override
-    public TaskConnection connect(int port) {
-      throw refusal();
-    }
-
-    @Override
-    public String engineApi() {
-      throw refusal();
-    }
-
-    @Override
-    public NetworkProbeResult probe(NetworkProbe probe) {
-      throw refusal();
-    }
-  }
-
-  /** Copies data between a manager's call and a task. Runs on a thread that may block, and starts a second one. */
+  /** Copies data between a manager's call and a task or a handler. Blocks, and starts a second thread for a task. */
   private static final class TaskTunnel implements TaskConnection.Listener {
 
     /** The exit code that shells use for a command that exists but cannot be run. */
@@ -188,66 +163,26 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
     private static final int NOT_FOUND = 127;
 
     private final ManagerCall manager;
-    private final NodeStorage storage;
-    private final Supplier<Optional<OfferedImages>> images;
-    private final Supplier<Optional<OfferedVolumes>> volumes;
 
-    TaskTunnel(ManagerCall manager, NodeStorage storage, Supplier<Optional<OfferedImages>> images,
-        Supplier<Optional<OfferedVolumes>> volumes) {
+    TaskTunnel(ManagerCall manager) {
       this.manager = manager;
-      this.storage = storage;
-      this.images = images;
-      this.volumes = volumes;
     }
 
-    /**
-     * Runs until the connection ends.
-     *
-     * @param access empty if the task accepts no connections
-     */
-    void run(String connectionId, Optional<TaskAccess> access) throws InterruptedException {
+    void connect(OpenConnection wanted, TaskAccess access) throws IOException, InterruptedException {
       try {
-        manager.send(FromTask.newBuilder().setConnectionId(connectionId).build());
-        Optional<ToTask> first = manager.next();
-        if (first.isPresent() && first.get().getOpen().hasDriver()) {
-          callDriver(first.get().getOpen().getDriver());
-        } else if (first.isPresent() && first.get().getOpen().hasImage()) {
-          answerAboutImages(first.get().getOpen().getImage());
-        } else if (first.isPresent() && first.get().getOpen().hasVolume()) {
-          sendVolume(first.get().getOpen().getVolume());
-        } else if (first.isPresent()) {
-          open(first.get().getOpen(), access.orElseThrow(
-              () -> new IllegalStateException("this task has no process or container to connect to"))).ifPresent(this::copyInput);
-        }
+        open(wanted, access).ifPresent(this::copyInput);
       } catch (IllegalArgumentException refusal) {
         refuseCommand(refusal);
-      } catch (IOException | RuntimeException refusal) {
-        refuse(refusal.getMessage());
       }
-      manager.complete();
     }
 
-    /** Needs no task. A failure of the driver is an answer. */
-    private void callDriver(DriverCall call) throws IOException {
-      sendOpened("");
-      DriverAnswer answer = storage.call(call).exceptionally(ControllerCalls::failed).join();
-      manager.send(FromTask.newBuilder().setOutput(answer.toByteString()).build());
-    }
-
-    /** Needs no task. The connection opens with the first byte, so that a failure before it is a refusal with the reason. */
-    private void answerAboutImages(ImageCall call) throws IOException {
-      OfferedImages offered = images.get().orElseThrow(() -> new IllegalStateException("this node has no images"));
+    void answer(OpenConnection request, CallHandler handler) throws IOException {
       Answer answer = new Answer();
-      offered.answer(call, answer);
+      handler.answer(request, answer);
       if (!answer.opened) {
         // An empty message is an answer, too.
         answer.write(new byte[0], 0, 0);
       }
-    }
-
-    /** Needs no task. A failure ends the connection with the reason, also after the first byte. */
-    private void sendVolume(VolumeCall call) throws IOException {
-      volumes.get().orElseThrow(() -> new IllegalStateException("it has no Engine of its own now")).send(call, new Answer());
     }
 
     private final class Answer extends OutputStream {
@@ -285,8 +220,7 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
           output(result, result.length);
           yield Optional.empty();
         }
-        case DRIVER, IMAGE, VOLUME, TO_NOT_SET -> throw new IllegalStateException(
-            "this node does not support this kind of connection: upgrade its swarmd");
+        default -> throw unsupported();
       };
     }
 
@@ -324,7 +258,7 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
           case DATA -> connection.write(message.getData().toByteArray());
           case END -> connection.endInput();
           case SIZE -> connection.resize(message.getSize().getRows(), message.getSize().getColumns());
-          default -> log.debug("a manager of a later release says more than this node knows: {}", message.getPartCase());
+          default -> log.debug("ignoring an unknown message from a manager of a later release: {}", message.getPartCase());
         }
         return true;
       } catch (IOException closed) {
@@ -364,15 +298,15 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
         manager.send(FromTask.newBuilder()
             .setExitCode(refusal instanceof CommandNotFound ? NOT_FOUND : NOT_EXECUTED).build());
       } catch (IOException gone) {
-        log.debug("nobody hears that a command is refused", gone);
+        log.debug("the manager left before the command was refused", gone);
       }
     }
 
-    private void refuse(String why) {
+    void refuse(String why) {
       try {
         manager.send(FromTask.newBuilder().setRefusal(why == null ? "the node failed to open it" : why).build());
       } catch (IOException gone) {
-        log.debug("nobody hears that a connection is refused", gone);
+        log.debug("the manager left before the connection was refused", gone);
       }
     }
   }

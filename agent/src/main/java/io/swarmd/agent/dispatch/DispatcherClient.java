@@ -1,5 +1,6 @@
 package io.swarmd.agent.dispatch;
 
+import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.AssignmentsMessage;
@@ -21,15 +22,8 @@ import io.swarmd.api.UpdateTaskStatusRequest;
 import io.swarmd.api.UpdateTaskStatusResponse;
 import io.swarmd.api.UpdateVolumeStatusRequest;
 import io.swarmd.api.UpdateVolumeStatusResponse;
-import io.swarmd.api.v1.CheckOldCopyRequest;
-import io.swarmd.api.v1.CheckOldCopyResponse;
 import io.swarmd.api.v1.ConnectionRequest;
-import io.swarmd.api.v1.FindImageRequest;
-import io.swarmd.api.v1.FindImageResponse;
-import io.swarmd.api.v1.ImageBytes;
 import io.swarmd.api.v1.NetworksMessage;
-import io.swarmd.api.v1.ReadImageRequest;
-import io.swarmd.api.v1.ReadVolumeRequest;
 import io.swarmd.api.v1.ReportUsageRequest;
 import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.WatchNetworksRequest;
@@ -95,34 +89,15 @@ public interface DispatcherClient {
     return () -> {};
   }
 
-  /** Asks where a task's image is. SwarmKit's managers and early releases do not have this call. */
-  default Call findImage(FindImageRequest request, StreamObserver<FindImageResponse> answer) {
-    answer.onError(Status.UNIMPLEMENTED.asRuntimeException());
-    return () -> {};
-  }
-
   /** Sends what the node's tasks use. SwarmKit's managers and early releases do not have this call. */
   default Call reportUsage(ReportUsageRequest request, StreamObserver<ReportUsageResponse> answer) {
     answer.onError(Status.UNIMPLEMENTED.asRuntimeException());
     return () -> {};
   }
 
-  /** Reads a part of an image from another node, through this manager. */
-  default Call readImage(ReadImageRequest request, StreamObserver<ImageBytes> bytes) {
-    bytes.onError(Status.UNIMPLEMENTED.asRuntimeException());
-    return () -> {};
-  }
-
-  /** Reads a volume of a task from the node that has it, through this manager. */
-  default Call readVolume(ReadVolumeRequest request, StreamObserver<ImageBytes> bytes) {
-    bytes.onError(Status.UNIMPLEMENTED.asRuntimeException());
-    return () -> {};
-  }
-
-  /** Asks whether this node's copy of a slot's volume is no longer needed. */
-  default Call checkOldCopy(CheckOldCopyRequest request, StreamObserver<CheckOldCopyResponse> answer) {
-    answer.onError(Status.UNIMPLEMENTED.asRuntimeException());
-    return () -> {};
+  /** The channel to the manager, for other calls. {@link #close} need not cancel them. */
+  default Channel channel() {
+    throw Status.UNIMPLEMENTED.asRuntimeException();
   }
 
   /**

@@ -28,24 +28,14 @@ import io.swarmd.api.UpdateTaskStatusRequest;
 import io.swarmd.api.UpdateTaskStatusResponse;
 import io.swarmd.api.UpdateVolumeStatusRequest;
 import io.swarmd.api.UpdateVolumeStatusResponse;
-import io.swarmd.api.v1.CheckOldCopyRequest;
-import io.swarmd.api.v1.CheckOldCopyResponse;
 import io.swarmd.api.v1.ConnectionRequest;
 import io.swarmd.api.v1.ConnectionRequestsGrpc;
-import io.swarmd.api.v1.FindImageRequest;
-import io.swarmd.api.v1.FindImageResponse;
-import io.swarmd.api.v1.ImageBytes;
-import io.swarmd.api.v1.ImageSourcesGrpc;
-import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.ListenForConnectionsRequest;
 import io.swarmd.api.v1.NetworksGrpc;
 import io.swarmd.api.v1.NetworksMessage;
-import io.swarmd.api.v1.ReadImageRequest;
-import io.swarmd.api.v1.ReadVolumeRequest;
 import io.swarmd.api.v1.ReportUsageRequest;
 import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.UsageReportsGrpc;
-import io.swarmd.api.v1.VolumeMovesGrpc;
 import io.swarmd.api.v1.WatchNetworksRequest;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,14 +53,12 @@ public final class GrpcDispatcherClient implements DispatcherClient {
   /** A complete set of assignments may exceed gRPC's default limit (dispatch sheet, 9.5.1). */
   private static final int INBOUND_BYTES_MAX = Integer.MAX_VALUE;
 
+  private final Channel channel;
   private final DispatcherGrpc.DispatcherStub stub;
   private final ResourceAllocatorGrpc.ResourceAllocatorStub allocator;
   private final LogBrokerGrpc.LogBrokerStub logs;
   private final NetworksGrpc.NetworksStub networks;
   private final ConnectionRequestsGrpc.ConnectionRequestsStub connections;
-  private final ImageSourcesGrpc.ImageSourcesStub imageSources;
-  private final ImagesGrpc.ImagesStub images;
-  private final VolumeMovesGrpc.VolumeMovesStub moves;
   private final UsageReportsGrpc.UsageReportsStub usage;
   private final Consumer<Boolean> closed;
   private final Set<Call> running = ConcurrentHashMap.newKeySet();
@@ -81,14 +69,12 @@ public final class GrpcDispatcherClient implements DispatcherClient {
    * @param closed called at the end with whether the manager worked well; returns the channel
    */
   public GrpcDispatcherClient(Channel channel, Executor callbacks, Consumer<Boolean> closed) {
+    this.channel = channel;
     this.stub = DispatcherGrpc.newStub(channel).withExecutor(callbacks).withMaxInboundMessageSize(INBOUND_BYTES_MAX);
     this.allocator = ResourceAllocatorGrpc.newStub(channel).withExecutor(callbacks);
     this.logs = LogBrokerGrpc.newStub(channel).withExecutor(callbacks);
     this.networks = NetworksGrpc.newStub(channel).withExecutor(callbacks).withMaxInboundMessageSize(INBOUND_BYTES_MAX);
     this.connections = ConnectionRequestsGrpc.newStub(channel).withExecutor(callbacks);
-    this.imageSources = ImageSourcesGrpc.newStub(channel).withExecutor(callbacks);
-    this.images = ImagesGrpc.newStub(channel).withExecutor(callbacks);
-    this.moves = VolumeMovesGrpc.newStub(channel).withExecutor(callbacks);
     this.usage = UsageReportsGrpc.newStub(channel).withExecutor(callbacks);
     this.closed = closed;
   }
@@ -150,28 +136,13 @@ public final class GrpcDispatcherClient implements DispatcherClient {
   }
 
   @Override
-  public Call findImage(FindImageRequest request, StreamObserver<FindImageResponse> answer) {
-    return call(request, answer, imageSources::find);
-  }
-
-  @Override
   public Call reportUsage(ReportUsageRequest request, StreamObserver<ReportUsageResponse> answer) {
     return call(request, answer, usage::report);
   }
 
   @Override
-  public Call readImage(ReadImageRequest request, StreamObserver<ImageBytes> bytes) {
-    return call(request, bytes, images::read);
-  }
-
-  @Override
-  public Call readVolume(ReadVolumeRequest request, StreamObserver<ImageBytes> bytes) {
-    return call(request, bytes, moves::read);
-  }
-
-  @Override
-  public Call checkOldCopy(CheckOldCopyRequest request, StreamObserver<CheckOldCopyResponse> answer) {
-    return call(request, answer, moves::checkOldCopy);
+  public Channel channel() {
+    return channel;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.swarmd.agent.image;
 
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,11 +12,14 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.swarmd.agent.NodeFeatures;
 import io.swarmd.agent.connection.TaskConnections;
 import io.swarmd.agent.dispatch.DispatcherClient;
 import io.swarmd.agent.dispatch.DispatcherConnections;
 import io.swarmd.agent.dispatch.GrpcDispatcherClient;
+import io.swarmd.agent.dispatch.ManagerRpc;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.api.v1.ConnectionRequest;
 import io.swarmd.api.v1.FindImageRequest;
@@ -26,10 +30,10 @@ import io.swarmd.api.v1.ImageCall;
 import io.swarmd.api.v1.ImageSourcesGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.OpenConnection;
+import io.swarmd.api.v1.OpenConnection.ToCase;
 import io.swarmd.api.v1.ReadImageRequest;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.ToTask;
-import io.swarmd.csi.NodeStorage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -39,7 +43,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,6 +65,7 @@ class ManagersImagesTest {
 
   private final List<Boolean> closed = new CopyOnWriteArrayList<>();
   private final BlockingQueue<FromTask> fromNode = new LinkedBlockingQueue<>();
+  private final CountDownLatch cancelled = new CountDownLatch(1);
   private Server server;
   private ManagedChannel channel;
   private ImageCall asked = ImageCall.getDefaultInstance();
@@ -98,11 +105,16 @@ class ManagersImagesTest {
     return response.build();
   }
 
-  /** Serves one layer, and breaks off after the first chunk of any other. */
-  private static final class Images extends ImagesGrpc.ImagesImplBase {
+  /** Serves one layer, sends one byte of a silent one, and breaks off after the first chunk of any other. */
+  private final class Images extends ImagesGrpc.ImagesImplBase {
 
     @Override
     public void read(ReadImageRequest request, StreamObserver<ImageBytes> bytes) {
+      if (request.getDigest().equals("silent")) {
+        ((ServerCallStreamObserver<ImageBytes>) bytes).setOnCancelHandler(cancelled::countDown);
+        bytes.onNext(ImageBytes.newBuilder().setData(ByteString.copyFrom(LAYER, 0, 1)).build());
+        return;
+      }
       int offset = Math.toIntExact(request.getOffset());
       do {
         int length = Math.min(CHUNK, LAYER.length - offset);
@@ -155,7 +167,7 @@ class ManagersImagesTest {
     }
   }
 
-  private final ManagersImages images = new ManagersImages(new Managers());
+  private final ManagersImages images = new ManagersImages(new ManagerRpc(new Managers()));
 
   private static FindImageRequest of(String task) {
     return FindImageRequest.newBuilder().setTaskId(task).build();
@@ -190,6 +202,18 @@ class ManagersImagesTest {
     assertThat(closed).containsExactly(false);
   }
 
+  @Test
+  void closingFromAnotherThreadReleasesTheReaderAndCancelsTheCall() throws IOException, InterruptedException {
+    InputStream part = images.read(ReadImageRequest.newBuilder().setDigest("silent").build());
+    assertThat(part.read()).isEqualTo(LAYER[0] & 0xff);
+    FutureTask<Integer> reading = new FutureTask<>(part::read);
+    Thread reader = Thread.ofVirtual().start(reading);
+    await().until(() -> reader.getState() == Thread.State.TIMED_WAITING);
+    part.close();
+    assertThatThrownBy(reading::get).hasCauseInstanceOf(IOException.class);
+    cancelled.await();
+  }
+
   private FromTask next() throws InterruptedException {
     FromTask message = fromNode.take();
     return message.hasTaken() ? next() : message;
@@ -197,8 +221,9 @@ class ManagersImagesTest {
 
   private void ask(ImageCall call, Optional<OfferedImages> offered) throws InterruptedException {
     asked = call;
-    new TaskConnections(new Managers(), NodeStorage.NONE, () -> offered, Optional::empty)
-        .open(ConnectionRequest.newBuilder().setConnectionId("c1").build());
+    NodeFeatures features = new NodeFeatures(new Managers());
+    offered.ifPresent(own -> features.handle(ToCase.IMAGE, (request, answer) -> own.answer(request.getImage(), answer)));
+    new TaskConnections(new Managers(), features::handler).open(ConnectionRequest.newBuilder().setConnectionId("c1").build());
     assertThat(next().getConnectionId()).isEqualTo("c1");
   }
 

@@ -5,6 +5,7 @@ import io.swarmd.agent.exec.TaskController;
 import io.swarmd.agent.exec.TaskDependencies;
 import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.agent.exec.TaskLogs;
+import io.swarmd.agent.network.NetworkListener;
 import io.swarmd.api.EncryptionKey;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
@@ -19,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Records all calls and answers them as the test specifies. Other calls succeed. */
-public final class ScriptedExecutor implements TaskExecutor {
+public final class ScriptedExecutor implements TaskExecutor, NetworkListener {
 
   /** The calls in order, such as {@code prepare a} or {@code start a}. */
   public final List<String> calls = new ArrayList<>();
@@ -65,6 +66,7 @@ public final class ScriptedExecutor implements TaskExecutor {
   }
 
   @Override
+  @SuppressWarnings("deprecation")
   public void setNetworkKeys(List<EncryptionKey> all) {
     keys.add(all);
   }

@@ -6,11 +6,20 @@ import io.swarmd.api.v1.ToTask;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/**
- * A connection between a client and a task, on the manager that the client called. It waits for the node and then joins both
- * calls. Thread-safe.
- */
+/** Joins a client with a node, on the manager that the client called. The client may be the manager itself. Thread-safe. */
 final class Connection {
+
+  /** One end of a connection. */
+  interface End<T> {
+
+    /** Delivers a message, and runs {@code next} when this end can take another. So a slow end slows the other. */
+    void send(T message, Runnable next);
+
+    /** Allows this end to send more messages. */
+    default void request(int messages) {}
+
+    void end(Status status);
+  }
 
   /** Maximum number of unacknowledged messages to the node. */
   private static final int WINDOW = 16;
@@ -19,9 +28,9 @@ final class Connection {
   private final String nodeId;
   private final String share;
   private final ToTask opening;
-  private final ConnectionEnd<FromTask> client;
+  private final End<FromTask> client;
   private final LongSupplier nanos;
-  private volatile Optional<ConnectionEnd<ToTask>> node = Optional.empty();
+  private volatile Optional<End<ToTask>> node = Optional.empty();
   private volatile long lastMessageNanos;
   private boolean clientCompleted;
   private boolean over;
@@ -30,10 +39,10 @@ final class Connection {
    * Creates a connection that waits for its node.
    *
    * @param nodeId the node that must open the other side
-   * @param share whose share it takes; empty for admins and managers
+   * @param share the share that it counts against; empty for admins
    * @param opening the first message to the node
    */
-  Connection(String nodeId, String share, ToTask opening, ConnectionEnd<FromTask> client, LongSupplier nanos) {
+  Connection(String nodeId, String share, ToTask opening, End<FromTask> client, LongSupplier nanos) {
     this.nodeId = nodeId;
     this.share = share;
     this.opening = opening;
@@ -51,23 +60,27 @@ final class Connection {
   }
 
   /** Joins the call of the node. Returns false if the connection has ended. */
-  synchronized boolean join(ConnectionEnd<ToTask> side) {
+  synchronized boolean join(End<ToTask> side) {
     if (over) {
       return false;
     }
-    client.setPeer(side);
     node = Optional.of(side);
-    side.send(opening);
+    toNode(opening);
     client.request(WINDOW);
     if (clientCompleted) {
-      side.send(END);
+      toNode(END);
     }
     return true;
   }
 
   void fromClient(ToTask message) {
     lastMessageNanos = nanos.getAsLong();
-    node.ifPresent(side -> side.send(message));
+    toNode(message);
+  }
+
+  /** The node's acknowledgements pace the client, not the transport. */
+  private void toNode(ToTask message) {
+    node.ifPresent(side -> side.send(message, () -> { }));
   }
 
   /** The client has closed its input, perhaps before the node was connected. It still receives output. */
@@ -79,11 +92,15 @@ final class Connection {
   void fromNode(FromTask message) {
     lastMessageNanos = nanos.getAsLong();
     if (message.hasTaken()) {
-      client.request();
-      node.ifPresent(ConnectionEnd::request);
+      client.request(1);
+      readFromNode();
     } else {
-      client.send(message);
+      client.send(message, this::readFromNode);
     }
+  }
+
+  private void readFromNode() {
+    node.ifPresent(side -> side.request(1));
   }
 
   boolean isIdleSince(long earlierNanos) {
@@ -98,12 +115,8 @@ final class Connection {
       }
       over = true;
     }
-    if (why.isOk()) {
-      client.complete();
-    } else {
-      client.fail(why);
-    }
-    node.ifPresent(ConnectionEnd::complete);
+    client.end(why);
+    node.ifPresent(side -> side.end(Status.OK));
   }
 
   boolean isWaiting() {

@@ -1,40 +1,36 @@
 package io.swarmd.dispatcher.connection;
 
-import io.grpc.Channel;
 import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.AskForConnectionRequest;
-import io.swarmd.api.v1.AskForConnectionResponse;
 import io.swarmd.api.v1.ConnectionRequest;
-import io.swarmd.api.v1.ConnectionRequestsGrpc;
 import io.swarmd.api.v1.FromTask;
 import io.swarmd.api.v1.OpenConnection;
+import io.swarmd.api.v1.OpenConnection.ToCase;
 import io.swarmd.api.v1.ToTask;
 import io.swarmd.api.v1.User;
-import io.swarmd.identity.Caller;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.text.VisibleText;
-import io.swarmd.proto.CallingUser;
+import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.group.ManagerGroup.Member;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Asks a node to open a connection to this manager, from one of its tasks or CSI plugins, or its images. Logs who connects to
- * tasks (dispatch sheet, 12.2).
- */
+/** Checks a request, logs who connects to a task, and asks the node to connect to this manager (dispatch sheet, 12.2). */
 final class ConnectionRequester {
 
   static final Status NOTHING_ASKED =
@@ -43,102 +39,108 @@ final class ConnectionRequester {
   private static final Logger log = LoggerFactory.getLogger(ConnectionRequester.class);
   private static final String EARLIER_RELEASE =
       "the leader runs an earlier release of swarmd, which has no connections to tasks: upgrade it, too";
+  /** These kinds name a task. All others are calls to a node. */
+  private static final Set<ToCase> TO_TASK = Set.of(ToCase.COMMAND, ToCase.PORT, ToCase.ENGINE, ToCase.PROBE);
+  private static final Map<ToCase, String> SUBJECTS =
+      Map.of(ToCase.DRIVER, "CSI plugins", ToCase.IMAGE, "the images of a node", ToCase.VOLUME, "the volumes of a node");
 
   private final Connections connections;
+  private final Store store;
   private final ManagerGroup group;
-  private final Channel leader;
-  private final ConnectionLimits limits;
+  private final Function<AskForConnectionRequest, CompletableFuture<Void>> leader;
 
-  ConnectionRequester(Connections connections, ManagerGroup group, Channel leader, ConnectionLimits limits) {
+  /** @param leader has the leader send a request to its node */
+  ConnectionRequester(Connections connections, Store store, ManagerGroup group,
+      Function<AskForConnectionRequest, CompletableFuture<Void>> leader) {
     this.connections = connections;
+    this.store = store;
     this.group = group;
     this.leader = leader;
-    this.limits = limits;
   }
 
-  /** Opens a connection; empty if it was refused. */
-  Optional<String> open(StoreView view, ToTask message, ConnectionEnd<FromTask> client, Caller caller) {
-    OpenConnection wanted = message.getOpen();
-    if (wanted.hasDriver() || wanted.hasImage() || wanted.hasVolume()) {
-      return openToNode(view, message, client, caller);
+  /**
+   * Opens a connection and returns its id. If it is refused, ends the client and returns empty.
+   *
+   * @param byNode the other manager that asks; empty if the request comes from this machine
+   */
+  Optional<String> open(ToTask message, Connection.End<FromTask> client, Optional<String> byNode, Optional<User> user) {
+    ToCase kind = message.getOpen().getToCase();
+    if (kind == ToCase.TO_NOT_SET) {
+      return refuse(client, NOTHING_ASKED);
     }
+    return TO_TASK.contains(kind) ? openToTask(message, client, byNode, user) : openToNode(message, client, byNode);
+  }
+
+  private static Optional<String> refuse(Connection.End<FromTask> client, Status why) {
+    client.end(why);
+    return Optional.empty();
+  }
+
+  private Optional<String> openToTask(
+      ToTask message, Connection.End<FromTask> client, Optional<String> byNode, Optional<User> user) {
+    StoreView view = store.view();
+    OpenConnection wanted = message.getOpen();
     Optional<Task> task = view.get(Table.TASK, wanted.getTaskId());
-    Optional<Status> refusal = !message.hasOpen() || wanted.getToCase() == OpenConnection.ToCase.TO_NOT_SET
-        ? Optional.of(NOTHING_ASKED)
-        : task.isEmpty() ? Optional.of(Status.NOT_FOUND.withDescription("task " + wanted.getTaskId() + " not found"))
-            : Reachability.obstacle(task.get(), view);
+    Optional<Status> refusal = task.isPresent() ? Reachability.obstacle(task.get(), view)
+        : Optional.of(Status.NOT_FOUND.withDescription("task " + wanted.getTaskId() + " not found"));
     if (refusal.isPresent()) {
-      client.fail(refusal.get());
-      return Optional.empty();
+      return refuse(client, refusal.get());
     }
     String nodeId = task.get().getNodeId();
-    String share = share(task.get(), wanted, view);
+    String share = share(task.get(), wanted, user, view);
     Optional<String> id = connections.begin(nodeId, share, message, client);
     id.ifPresent(waiting -> {
-      note(task.get(), NodeName.of(view.get(Table.NODE, nodeId), nodeId), wanted, caller);
+      log(task.get(), NodeName.of(view.get(Table.NODE, nodeId), nodeId), wanted, byNode);
       ask(waiting, nodeId, task.get().getId(), share);
     });
     return id;
   }
 
   /** A team's scheduled commands have a share of their own, so that open shells do not keep them from running. */
-  private static String share(Task task, OpenConnection wanted, StoreView view) {
-    Optional<User> user = CallingUser.current();
+  private static String share(Task task, OpenConnection wanted, Optional<User> user, StoreView view) {
     return Teams.of(task, view).map(team -> "team " + team.getName()).map(team -> user.isEmpty()
-        ? (wanted.getCaller().equals(CommandConnections.CALLER) ? "the schedules of " + team : "")
+        ? (wanted.getCaller().equals(NodeRpc.SCHEDULE) ? "the schedules of " + team : "")
         : (Rights.of(user, Teams.policy(view)).admin() ? "" : team)).orElse("");
   }
 
-  /** Only managers call CSI plugins and ask for images and volumes, and only over their own sockets. */
-  private Optional<String> openToNode(StoreView view, ToTask message, ConnectionEnd<FromTask> client, Caller caller) {
+  /** A manager calls nodes only for itself. */
+  private Optional<String> openToNode(ToTask message, Connection.End<FromTask> client, Optional<String> byNode) {
     String nodeId = message.getOpen().getNodeId();
-    if (!caller.isLocal()) {
-      client.fail(Status.PERMISSION_DENIED.withDescription(
-          (message.getOpen().hasDriver() ? "CSI plugins are"
-              : message.getOpen().hasVolume() ? "the volumes of a node are" : "the images of a node are")
-              + " for managers alone"));
-      return Optional.empty();
+    if (byNode.isPresent()) {
+      return refuse(client, Status.PERMISSION_DENIED.withDescription(
+          SUBJECTS.getOrDefault(message.getOpen().getToCase(), "calls to a node") + " are for managers alone"));
     }
-    if (view.get(Table.NODE, nodeId).isEmpty()) {
-      client.fail(Status.NOT_FOUND.withDescription("node " + nodeId + " not found"));
-      return Optional.empty();
+    if (store.view().get(Table.NODE, nodeId).isEmpty()) {
+      return refuse(client, Status.NOT_FOUND.withDescription("node " + nodeId + " not found"));
     }
-    Optional<String> id = connections.begin(nodeId, "", message, client);
+    Optional<String> id = connections.begin(nodeId, Connections.NODE_CALLS, message, client);
     id.ifPresent(waiting -> ask(waiting, nodeId, "", ""));
     return id;
   }
 
-  private static void note(Task task, String node, OpenConnection wanted, Caller caller) {
+  private static void log(Task task, String node, OpenConnection wanted, Optional<String> byNode) {
     if (!wanted.getPurpose().isEmpty()) {
       log.info("{}{} reaches into task {} on node {}: {}", VisibleText.value(wanted.getCaller()),
-          caller.isLocal() ? "" : " (by node " + caller.nodeId() + ")", TaskName.of(task), node,
+          byNode.map(id -> " (by node " + id + ")").orElse(""), TaskName.of(task), node,
           VisibleText.value(wanted.getPurpose()));
     }
   }
 
-  /** @param taskId empty for CSI plugins, images and volumes */
+  /** @param taskId empty for a call to the node */
   private void ask(String id, String nodeId, String taskId, String share) {
     ConnectionRequest.Builder request = ConnectionRequest.newBuilder().setConnectionId(id).setTaskId(taskId).setShare(share);
     group.members().stream().filter(member -> member.raftId() == group.ownRaftId()).findFirst()
         .ifPresent((Member own) -> request.setManagerId(own.nodeId()).setManagerAddress(own.address()));
-    ConnectionRequestsGrpc.newStub(leader).withDeadlineAfter(limits.opening().toMillis(), TimeUnit.MILLISECONDS)
-        .ask(AskForConnectionRequest.newBuilder().setNodeId(nodeId).setRequest(request).build(),
-            new StreamObserver<>() {
-              @Override
-              public void onNext(AskForConnectionResponse asked) {
-                connections.expect(id);
-              }
-
-              @Override
-              public void onError(Throwable failure) {
-                Status status = Status.fromThrowable(failure);
-                connections.end(id, status.getCode() == Status.Code.UNIMPLEMENTED
-                    ? Status.FAILED_PRECONDITION.withDescription(EARLIER_RELEASE) : status);
-              }
-
-              @Override
-              public void onCompleted() {}
-            });
+    leader.apply(AskForConnectionRequest.newBuilder().setNodeId(nodeId).setRequest(request).build())
+        .whenComplete((_, failure) -> {
+          if (failure == null) {
+            connections.expect(id);
+          } else {
+            Status status = Status.fromThrowable(failure);
+            connections.end(id, status.getCode() == Status.Code.UNIMPLEMENTED
+                ? Status.FAILED_PRECONDITION.withDescription(EARLIER_RELEASE) : status);
+          }
+        });
   }
 
   /** Checks whether a task's node can open connections (dispatch sheet, 12.2). */

@@ -7,6 +7,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.access.Share;
 import io.swarmd.model.id.ObjectId;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,6 +15,11 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The connections through this manager, including those that wait for their node. Thread-safe. */
 final class Connections {
 
+  /** The share of calls to nodes. They have their own limit, so that they and the users cannot crowd each other out. */
+  static final String NODE_CALLS = "calls to nodes";
+
+  private static final Status TOO_MANY_CALLS =
+      Status.RESOURCE_EXHAUSTED.withDescription("too many calls to nodes are open on this manager, try again later");
   private static final Status TOO_MANY =
       Status.RESOURCE_EXHAUSTED.withDescription("too many connections to tasks are open on this manager, try again later");
   private static final Status NOT_OPENED = Status.UNAVAILABLE.withDescription(
@@ -25,25 +31,43 @@ final class Connections {
   private final EventLoop loop;
   private final ConnectionLimits limits;
   private final Map<String, Connection> open = new ConcurrentHashMap<>();
+  /** The number of open connections of each share; guarded by this. */
+  private final Map<String, Integer> held = new HashMap<>();
 
-  Connections(Environment environment, ConnectionLimits limits) {
+  Connections(Environment environment, EventLoop loop, ConnectionLimits limits) {
     this.environment = environment;
-    this.loop = environment.newLoop("task-connections");
+    this.loop = loop;
     this.limits = limits;
   }
 
   /** Adds a connection that waits for its node, and returns its id. Refuses it and returns empty if there are too many. */
-  Optional<String> begin(String nodeId, String share, ToTask opening, ConnectionEnd<FromTask> client) {
-    if (open.size() >= limits.open() || !share.isEmpty() && !Share.allowsMore(
-        open.values().stream().filter(other -> other.share().equals(share)).count(), limits.open() - open.size())) {
-      client.fail(TOO_MANY);
+  Optional<String> begin(String nodeId, String share, ToTask opening, Connection.End<FromTask> client) {
+    String id = ObjectId.next(environment.random());
+    if (!add(id, new Connection(nodeId, share, opening, client, environment::monotonicNanos))) {
+      client.end(share.equals(NODE_CALLS) ? TOO_MANY_CALLS : TOO_MANY);
       return Optional.empty();
     }
-    String id = ObjectId.next(environment.random());
-    Connection connection = new Connection(nodeId, share, opening, client, environment::monotonicNanos);
-    open.put(id, connection);
     loop.schedule(limits.idle(), () -> endIfIdle(id));
     return Optional.of(id);
+  }
+
+  private synchronized boolean add(String id, Connection connection) {
+    String share = connection.share();
+    int calls = held.getOrDefault(NODE_CALLS, 0);
+    int free = limits.open() - (open.size() - calls);
+    boolean fits = share.equals(NODE_CALLS) ? calls < limits.calls()
+        : share.isEmpty() ? free > 0 : Share.allowsMore(held.getOrDefault(share, 0), free);
+    if (fits) {
+      open.put(id, connection);
+      held.merge(share, 1, Integer::sum);
+    }
+    return fits;
+  }
+
+  private synchronized Optional<Connection> remove(String id) {
+    Optional<Connection> removed = Optional.ofNullable(open.remove(id));
+    removed.ifPresent(connection -> held.computeIfPresent(connection.share(), (_, count) -> count == 1 ? null : count - 1));
+    return removed;
   }
 
   Optional<Connection> find(String id) {
@@ -56,7 +80,7 @@ final class Connections {
   }
 
   void end(String id, Status why) {
-    Optional.ofNullable(open.remove(id)).ifPresent(connection -> connection.end(why));
+    remove(id).ifPresent(connection -> connection.end(why));
   }
 
   /** Starts the time limit for the node, which has now been asked. */

@@ -15,10 +15,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends nodes the requests for connections to their tasks, during one leadership term and without a transport (dispatch sheet,
- * 12.2). Thread-safe; its state belongs to one event loop.
+ * Sends requests for connections to the nodes, during one leadership term (dispatch sheet, 12.2). Thread-safe; its state
+ * belongs to one event loop.
  */
 public final class NodeCalls implements AutoCloseable {
+
+  static final Status REPLACED = Status.UNAVAILABLE.withDescription("another manager leads now");
 
   /** Not UNAVAILABLE, because followers would then repeat the request to the leader. */
   private static final Status ABSENT = Status.FAILED_PRECONDITION.withDescription(
@@ -93,8 +95,7 @@ public final class NodeCalls implements AutoCloseable {
   public void close() {
     loop.execute(() -> {
       listening.values().forEach(Outlet::complete);
-      waiting.values().forEach(all -> all.forEach(each -> each.sent().completeExceptionally(
-          Status.UNAVAILABLE.withDescription("another manager leads now").asRuntimeException())));
+      waiting.values().forEach(all -> all.forEach(each -> each.sent().completeExceptionally(REPLACED.asRuntimeException())));
       loop.close();
     });
   }

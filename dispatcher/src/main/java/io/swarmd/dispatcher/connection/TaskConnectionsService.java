@@ -6,6 +6,9 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.AskForConnectionRequest;
+import io.swarmd.api.v1.AskForConnectionResponse;
+import io.swarmd.api.v1.ConnectionRequestsGrpc;
 import io.swarmd.api.v1.FindTaskRequest;
 import io.swarmd.api.v1.FindTaskResponse;
 import io.swarmd.api.v1.FromTask;
@@ -13,12 +16,16 @@ import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.ToTask;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.Environment;
+import io.swarmd.loop.EventLoop;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.store.Store;
 import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.group.ManagerGroup;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Connects clients with tasks, on every manager (dispatch sheet, section 12). A follower finds only tasks that have already been
@@ -29,14 +36,57 @@ public final class TaskConnectionsService extends TaskConnectionsGrpc.TaskConnec
   private final Store store;
   private final StoredPolicy policy = new StoredPolicy();
   private final Connections connections;
-  private final ConnectionRequester asking;
+  private final EventLoop loop;
+  private final Supplier<Optional<NodeCalls>> leading;
+  private final Channel leader;
+  private final ConnectionLimits limits;
+  private final ConnectionRequester requester;
 
-  /** @param leader a channel that always reaches the current leader */
-  public TaskConnectionsService(Environment environment, Store store, ManagerGroup group, Channel leader,
-      ConnectionLimits limits) {
+  /**
+   * @param leading the streams to the nodes, while this manager leads
+   * @param leader a channel that always reaches the current leader; used while this manager does not lead
+   */
+  public TaskConnectionsService(Environment environment, Store store, ManagerGroup group, Supplier<Optional<NodeCalls>> leading,
+      Channel leader, ConnectionLimits limits) {
     this.store = store;
-    this.connections = new Connections(environment, limits);
-    this.asking = new ConnectionRequester(connections, group, leader, limits);
+    this.loop = environment.newLoop("task-connections");
+    this.leading = leading;
+    this.leader = leader;
+    this.limits = limits;
+    this.connections = new Connections(environment, loop, limits);
+    this.requester = new ConnectionRequester(connections, store, group, this::askLeader);
+  }
+
+  /** This manager's own calls to nodes. */
+  public NodeRpc rpc() {
+    return new NodeRpc(loop, connections, requester);
+  }
+
+  private CompletableFuture<Void> askLeader(AskForConnectionRequest request) {
+    Optional<NodeCalls> own = leading.get();
+    if (own.isPresent()) {
+      CompletableFuture<Void> sent = own.get().ask(request);
+      // A term that has just ended drops the request.
+      loop.schedule(limits.opening(), () -> sent.completeExceptionally(NodeCalls.REPLACED.asRuntimeException()));
+      return sent;
+    }
+    CompletableFuture<Void> sent = new CompletableFuture<>();
+    ConnectionRequestsGrpc.newStub(leader).withDeadlineAfter(limits.opening().toMillis(), TimeUnit.MILLISECONDS)
+        .ask(request, new StreamObserver<>() {
+          @Override
+          public void onNext(AskForConnectionResponse asked) {
+            sent.complete(null);
+          }
+
+          @Override
+          public void onError(Throwable failure) {
+            sent.completeExceptionally(failure);
+          }
+
+          @Override
+          public void onCompleted() {}
+        });
+    return sent;
   }
 
   @Override
@@ -57,10 +107,9 @@ public final class TaskConnectionsService extends TaskConnectionsGrpc.TaskConnec
   public StreamObserver<ToTask> connect(StreamObserver<FromTask> answers) {
     ServerCallStreamObserver<FromTask> call = (ServerCallStreamObserver<FromTask>) answers;
     call.disableAutoRequest();
-    Client client = new Client(new ConnectionEnd<>(call), Caller.current());
-    call.setOnReadyHandler(client.side::ready);
+    Client client = new Client(new ServerCallEnd<>(call), Caller.current());
     call.setOnCancelHandler(client::left);
-    client.side.request();
+    client.side.request(1);
     return client;
   }
 
@@ -68,10 +117,9 @@ public final class TaskConnectionsService extends TaskConnectionsGrpc.TaskConnec
   public StreamObserver<FromTask> carry(StreamObserver<ToTask> answers) {
     ServerCallStreamObserver<ToTask> call = (ServerCallStreamObserver<ToTask>) answers;
     call.disableAutoRequest();
-    Node node = new Node(new ConnectionEnd<>(call), Caller.current().nodeId());
-    call.setOnReadyHandler(node.side::ready);
+    Node node = new Node(new ServerCallEnd<>(call), Caller.current().nodeId());
     call.setOnCancelHandler(node::lost);
-    node.side.request();
+    node.side.request(1);
     return node;
   }
 
@@ -83,11 +131,11 @@ public final class TaskConnectionsService extends TaskConnectionsGrpc.TaskConnec
   /** Handles the call of a client. Its methods are called one at a time. */
   private final class Client implements StreamObserver<ToTask> {
 
-    private final ConnectionEnd<FromTask> side;
+    private final Connection.End<FromTask> side;
     private final Caller caller;
     private Optional<String> id = Optional.empty();
 
-    Client(ConnectionEnd<FromTask> side, Caller caller) {
+    Client(Connection.End<FromTask> side, Caller caller) {
       this.side = side;
       this.caller = caller;
     }
@@ -97,7 +145,8 @@ public final class TaskConnectionsService extends TaskConnectionsGrpc.TaskConnec
       if (id.isPresent()) {
         connections.find(id.get()).ifPresent(connection -> connection.fromClient(message));
       } else {
-        id = asking.open(store.view(), message, side, caller);
+        id = requester.open(message, side, caller.isLocal() ? Optional.empty() : Optional.of(caller.nodeId()),
+            CallingUser.current());
       }
     }
 
@@ -114,7 +163,7 @@ public final class TaskConnectionsService extends TaskConnectionsGrpc.TaskConnec
     public void onCompleted() {
       id.flatMap(connections::find).ifPresent(Connection::clientCompleted);
       if (id.isEmpty()) {
-        side.fail(ConnectionRequester.NOTHING_ASKED);
+        side.end(ConnectionRequester.NOTHING_ASKED);
       }
     }
   }
@@ -122,11 +171,11 @@ public final class TaskConnectionsService extends TaskConnectionsGrpc.TaskConnec
   /** Handles the call of a node that opens a requested connection. Its methods are called one at a time. */
   private final class Node implements StreamObserver<FromTask> {
 
-    private final ConnectionEnd<ToTask> side;
+    private final Connection.End<ToTask> side;
     private final String nodeId;
     private Optional<String> id = Optional.empty();
 
-    Node(ConnectionEnd<ToTask> side, String nodeId) {
+    Node(Connection.End<ToTask> side, String nodeId) {
       this.side = side;
       this.nodeId = nodeId;
     }
@@ -139,9 +188,9 @@ public final class TaskConnectionsService extends TaskConnectionsGrpc.TaskConnec
         connections.find(id.get()).ifPresent(connection -> connection.fromNode(message));
       } else if (connections.find(message.getConnectionId(), nodeId).filter(waiting -> waiting.join(side)).isPresent()) {
         id = Optional.of(message.getConnectionId());
-        side.request();
+        side.request(1);
       } else {
-        side.fail(Status.NOT_FOUND.withDescription("nobody waits for this connection"));
+        side.end(Status.NOT_FOUND.withDescription("nobody waits for this connection"));
       }
     }
 
@@ -157,7 +206,7 @@ public final class TaskConnectionsService extends TaskConnectionsGrpc.TaskConnec
     @Override
     public void onCompleted() {
       id.ifPresent(open -> connections.end(open, Status.OK));
-      side.complete();
+      side.end(Status.OK);
     }
   }
 }

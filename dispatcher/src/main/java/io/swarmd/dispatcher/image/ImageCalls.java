@@ -2,6 +2,8 @@ package io.swarmd.dispatcher.image;
 
 import com.google.protobuf.ByteString;
 import io.swarmd.api.v1.ImageCall;
+import io.swarmd.api.v1.OpenConnection;
+import io.swarmd.dispatcher.connection.NodeRpc;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -11,4 +13,8 @@ public interface ImageCalls {
 
   /** Returns the answer that the call's message names. Fails with a gRPC status if the node cannot be reached or refuses. */
   CompletableFuture<ByteString> ask(String nodeId, ImageCall call, Duration limit);
+
+  static ImageCalls over(NodeRpc rpc) {
+    return (nodeId, call, limit) -> rpc.call(OpenConnection.newBuilder().setNodeId(nodeId).setImage(call).build(), limit);
+  }
 }

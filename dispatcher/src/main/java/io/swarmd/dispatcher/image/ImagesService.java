@@ -16,12 +16,13 @@ import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.ListImagesRequest;
 import io.swarmd.api.v1.ListImagesResponse;
 import io.swarmd.api.v1.NodeImages;
+import io.swarmd.api.v1.OpenConnection;
 import io.swarmd.api.v1.PruneImagesRequest;
 import io.swarmd.api.v1.PruneImagesResponse;
 import io.swarmd.api.v1.ReadImageRequest;
 import io.swarmd.api.v1.RemoveImages;
 import io.swarmd.api.v1.StoredImage;
-import io.swarmd.dispatcher.connection.ImageConnections;
+import io.swarmd.dispatcher.connection.NodeRpc;
 import io.swarmd.dispatcher.image.NodeQuery.Outcome;
 import io.swarmd.dispatcher.image.RelayLimiter.Journey;
 import io.swarmd.identity.Caller;
@@ -45,19 +46,21 @@ import java.util.stream.Collectors;
 /** The Images service, on every manager (dispatch sheet, 13.2). */
 public final class ImagesService extends ImagesGrpc.ImagesImplBase {
 
-  /** More would hold up the log of this manager. */
+  /** More would delay this manager's Raft traffic. */
   private static final int IMAGES_AT_ONCE = 2;
-  private static final Duration BRIEF = Duration.ofSeconds(10);
+  private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(10);
   /** Nodes may have to save an image, or delete many. */
-  private static final Duration WORK = Duration.ofMinutes(10);
+  private static final Duration LONG_TIMEOUT = Duration.ofMinutes(10);
 
   private final Store store;
-  private final ImageConnections nodes;
-  private final RelayLimiter turns = new RelayLimiter(IMAGES_AT_ONCE);
+  private final NodeRpc rpc;
+  private final ImageCalls nodes;
+  private final RelayLimiter relays = new RelayLimiter(IMAGES_AT_ONCE);
 
-  public ImagesService(Store store, ImageConnections nodes) {
+  public ImagesService(Store store, NodeRpc rpc) {
     this.store = store;
-    this.nodes = nodes;
+    this.rpc = rpc;
+    this.nodes = ImageCalls.over(rpc);
   }
 
   @Override
@@ -70,16 +73,17 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
       return;
     }
     Journey journey = new Journey(caller, request.getImageDigest());
-    ImageConnections.Passing passing =
-        nodes.pass(request, (ServerCallStreamObserver<ImageBytes>) answer, () -> turns.leave(journey));
-    turns.enter(journey, passing::start);
+    NodeRpc.Relay relay = rpc.stream(
+        OpenConnection.newBuilder().setNodeId(request.getNodeId()).setImage(ImageCall.newBuilder().setRead(request)).build(),
+        (ServerCallStreamObserver<ImageBytes>) answer, failure -> failure);
+    relays.enter(journey, () -> relay.start().whenComplete((_, _) -> relays.leave(journey)));
   }
 
   @Override
   public void describe(DescribeImageRequest request, StreamObserver<DescribeImageResponse> answer) {
     List<String> asked = request.getNodeId().isEmpty()
         ? NodeQuery.askable(store.view()).stream().map(Node::getId).toList() : List.of(request.getNodeId());
-    describing(request.toBuilder().setBrief(true).build(), BRIEF).askAll(asked, nodes::ask)
+    describing(request.toBuilder().setBrief(true).build(), SHORT_TIMEOUT).askAll(asked, nodes)
         .thenCompose(outcomes -> {
           List<CompletableFuture<Optional<ImageDescription>>> whole = newestOfEachPlatform(outcomes).entrySet().stream()
               .map(found -> request.getBrief() || found.getValue().getFromRegistry()
@@ -88,7 +92,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
           return CompletableFuture.allOf(whole.toArray(CompletableFuture[]::new)).thenApply(done ->
               DescribeImageResponse.newBuilder().addAllImages(whole.stream().flatMap(each -> each.join().stream()).toList())
                   .build());
-        }).whenComplete((response, failure) -> settle(answer, response, failure));
+        }).whenComplete((response, failure) -> respond(answer, response, failure));
   }
 
   private static NodeQuery<ImageDescription> describing(DescribeImageRequest request, Duration limit) {
@@ -103,7 +107,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
 
   /** Empty if the node fails meanwhile. */
   private CompletableFuture<Optional<ImageDescription>> whole(String nodeId, ImageDescription brief) {
-    return describing(DescribeImageRequest.newBuilder().setReference(brief.getId()).build(), WORK).ask(nodeId, nodes::ask)
+    return describing(DescribeImageRequest.newBuilder().setReference(brief.getId()).build(), LONG_TIMEOUT).ask(nodeId, nodes)
         .thenApply(image -> Optional.of(image).filter(found -> !found.getManifest().isEmpty()))
         .exceptionally(failure -> Optional.empty());
   }
@@ -124,15 +128,15 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
   @Override
   public void list(ListImagesRequest request, StreamObserver<ListImagesResponse> answer) {
     list().whenComplete((lists, failure) ->
-        settle(answer, ListImagesResponse.newBuilder().addAllNodes(failure == null ? lists : List.of()).build(), failure));
+        respond(answer, ListImagesResponse.newBuilder().addAllNodes(failure == null ? lists : List.of()).build(), failure));
   }
 
   /** The lists of all nodes that run containers, by name. Those that cannot be asked have an error instead. */
   private CompletableFuture<List<NodeImages>> list() {
     StoreView view = store.view();
     NodeQuery<NodeImages> query = new NodeQuery<>(
-        ImageCall.newBuilder().setList(ListImagesRequest.getDefaultInstance()).build(), NodeImages.parser(), BRIEF);
-    return query.askAll(NodeQuery.askable(view).stream().map(Node::getId).toList(), nodes::ask).thenApply(outcomes -> {
+        ImageCall.newBuilder().setList(ListImagesRequest.getDefaultInstance()).build(), NodeImages.parser(), SHORT_TIMEOUT);
+    return query.askAll(NodeQuery.askable(view).stream().map(Node::getId).toList(), nodes).thenApply(outcomes -> {
       List<NodeImages> lists = new ArrayList<>();
       outcomes.forEach((nodeId, outcome) -> lists.add(named(view, nodeId, outcome)));
       view.all(Table.NODE).stream().filter(node -> !outcomes.containsKey(node.getId()))
@@ -179,15 +183,15 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
       }).toList();
       return CompletableFuture.allOf(gone.toArray(CompletableFuture[]::new))
           .thenApply(done -> pruned(gone.stream().map(CompletableFuture::join).toList()));
-    }).whenComplete((response, failure) -> settle(answer, response, failure));
+    }).whenComplete((response, failure) -> respond(answer, response, failure));
   }
 
   private CompletableFuture<NodeImages> remove(NodeImages chosen) {
     RemoveImages ids = RemoveImages.newBuilder().addAllIds(chosen.getImagesList().stream().map(StoredImage::getId).toList())
         .build();
     StoreView view = store.view();
-    return new NodeQuery<>(ImageCall.newBuilder().setRemove(ids).build(), NodeImages.parser(), WORK)
-        .ask(chosen.getNodeId(), nodes::ask)
+    return new NodeQuery<>(ImageCall.newBuilder().setRemove(ids).build(), NodeImages.parser(), LONG_TIMEOUT)
+        .ask(chosen.getNodeId(), nodes)
         .handle((removed, failure) -> named(view, chosen.getNodeId(), new Outcome<>(removed, failure)));
   }
 
@@ -196,7 +200,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
         nodes.stream().flatMap(node -> node.getImagesList().stream()).mapToLong(StoredImage::getSize).sum()).build();
   }
 
-  private static <T extends Message> void settle(StreamObserver<T> answer, T response, Throwable failure) {
+  private static <T extends Message> void respond(StreamObserver<T> answer, T response, Throwable failure) {
     if (failure == null) {
       answer.onNext(response);
       answer.onCompleted();

@@ -1,12 +1,11 @@
 package io.swarmd.dispatcher.image;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
-import io.grpc.Status;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.v1.ImageCall;
+import io.swarmd.dispatcher.connection.NodeRpc;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -21,18 +20,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One image query to one or more nodes.
+ * Sends one call about images to one or many nodes.
  *
- * @param <T> what answers it
+ * @param <T> the type of the answer
  */
 record NodeQuery<T extends Message>(ImageCall call, Parser<T> answers, Duration limit) {
 
-  /** Each question is a connection, and a manager has a thousand at most. */
+  /** A manager has a thousand calls to nodes open at most. */
   private static final int AT_ONCE = 100;
 
-  /**
-   * The nodes that have images and can be asked for them, with their ids. Docker Engines cannot, as they do not know the call.
-   */
+  /** The ready nodes that run containers, without Docker Engines, which do not know the call. */
   static List<Node> askable(StoreView view) {
     return view.all(Table.NODE).stream().filter(NodeQuery::isAskable).toList();
   }
@@ -43,13 +40,7 @@ record NodeQuery<T extends Message>(ImageCall call, Parser<T> answers, Duration 
   }
 
   CompletableFuture<T> ask(String nodeId, ImageCalls nodes) {
-    return nodes.ask(nodeId, call, limit).thenApply(answer -> {
-      try {
-        return answers.parseFrom(answer);
-      } catch (InvalidProtocolBufferException unreadable) {
-        throw Status.INTERNAL.withDescription("the node's answer cannot be read").withCause(unreadable).asRuntimeException();
-      }
-    });
+    return nodes.ask(nodeId, call, limit).thenApply(answer -> NodeRpc.parse(answers, answer));
   }
 
   /** What a node answered, or why it did not. */

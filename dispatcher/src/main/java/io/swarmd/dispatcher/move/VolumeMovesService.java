@@ -13,11 +13,12 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.CheckOldCopyRequest;
 import io.swarmd.api.v1.CheckOldCopyResponse;
 import io.swarmd.api.v1.ImageBytes;
+import io.swarmd.api.v1.OpenConnection;
 import io.swarmd.api.v1.ReadVolumeRequest;
 import io.swarmd.api.v1.SlotVolume;
 import io.swarmd.api.v1.VolumeCall;
 import io.swarmd.api.v1.VolumeMovesGrpc;
-import io.swarmd.dispatcher.connection.ImageConnections;
+import io.swarmd.dispatcher.connection.NodeRpc;
 import io.swarmd.dispatcher.image.OwnTask;
 import io.swarmd.identity.Caller;
 import io.swarmd.model.expansion.TaskTemplates;
@@ -31,15 +32,16 @@ import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** The VolumeMoves service, on every manager. */
 public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBase {
 
   private final Store store;
-  private final ImageConnections nodes;
+  private final NodeRpc nodes;
 
-  public VolumeMovesService(Store store, ImageConnections nodes) {
+  public VolumeMovesService(Store store, NodeRpc nodes) {
     this.store = store;
     this.nodes = nodes;
   }
@@ -49,15 +51,19 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
     StoreView view = store.view();
     try {
       Task task = OwnTask.require(request.getTaskId(), Caller.current().nodeId(), view);
-      nodes.pass(task.getCopyFromNodeId(), callFor(task, request.getMount(), view),
-          (ServerCallStreamObserver<ImageBytes>) answer);
+      VolumeCall call = callFor(task, request.getMount(), view);
+      // Not UNAVAILABLE, because the reader would then avoid this manager.
+      nodes.stream(OpenConnection.newBuilder().setNodeId(task.getCopyFromNodeId()).setVolume(call).build(),
+          (ServerCallStreamObserver<ImageBytes>) answer, failure -> Status.FAILED_PRECONDITION.withDescription(
+              "node " + call.getNodeName() + ": " + Objects.requireNonNullElse(failure.getDescription(), failure.getCode())))
+          .start();
     } catch (StatusRuntimeException refused) {
       answer.onError(refused);
     }
   }
 
   /**
-   * What the task's source is asked. The name of the volume comes from the store, never from the node that wants it.
+   * Builds the call to the source node. The volume's name comes from the store, never from the node that wants it.
    *
    * @throws StatusRuntimeException if the task may not have the volume, or cannot get it now
    */

@@ -3,6 +3,8 @@ package io.swarmd.dispatcher.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ManagedChannel;
@@ -14,18 +16,26 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.CommandEnd;
 import io.swarmd.api.v1.ConnectionOpened;
 import io.swarmd.api.v1.ConnectionRequest;
 import io.swarmd.api.v1.ConnectionRequestsGrpc;
 import io.swarmd.api.v1.DriverAnswer;
 import io.swarmd.api.v1.DriverCall;
 import io.swarmd.api.v1.FromTask;
+import io.swarmd.api.v1.ImageBytes;
+import io.swarmd.api.v1.ImageCall;
+import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.ListenForConnectionsRequest;
 import io.swarmd.api.v1.OpenConnection;
+import io.swarmd.api.v1.ReadImageRequest;
+import io.swarmd.api.v1.TaskCommand;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.ToTask;
 import io.swarmd.dispatcher.Samples;
@@ -35,6 +45,7 @@ import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.store.fixture.GivenGroup;
 import io.swarmd.store.simulated.StoreFixture;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +61,10 @@ import org.junit.jupiter.api.Test;
 class TaskConnectionsServiceTest {
 
   private static final ConnectionLimits LIMITS =
-      new ConnectionLimits(2, Duration.ofSeconds(20), Duration.ofSeconds(10), Duration.ofHours(1));
+      new ConnectionLimits(2, 2, Duration.ofSeconds(20), Duration.ofSeconds(10), Duration.ofHours(1));
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final OpenConnection IMAGE =
+      OpenConnection.newBuilder().setNodeId("n1").setImage(ImageCall.getDefaultInstance()).build();
 
   private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
   private final StoreFixture store = StoreFixture.leading(environment);
@@ -58,6 +72,8 @@ class TaskConnectionsServiceTest {
   private final List<Server> servers = new ArrayList<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
   private TaskConnectionsService service;
+  /** False makes the manager ask the leader over the channel, as a follower does. */
+  private boolean leads = true;
 
   @BeforeEach
   void begin() {
@@ -67,8 +83,8 @@ class TaskConnectionsServiceTest {
     String leader = UUID.randomUUID().toString();
     ManagedChannel toLeader = InProcessChannelBuilder.forName(leader).directExecutor().build();
     channels.add(toLeader);
-    service = new TaskConnectionsService(
-        environment, store.store(), new GivenGroup(GivenGroup.member(1, "m1")), toLeader, LIMITS);
+    service = new TaskConnectionsService(environment, store.store(), new GivenGroup(GivenGroup.member(1, "m1")),
+        () -> Optional.of(calls).filter(_ -> leads), toLeader, LIMITS);
     serve(leader, "m1");
   }
 
@@ -92,7 +108,7 @@ class TaskConnectionsServiceTest {
     try {
       servers.add(InProcessServerBuilder.forName(name).directExecutor().intercept(new As(caller)).addService(service)
           .addService(new ConnectionRequestsService(() -> Optional.of(calls), Runnable::run)).build().start());
-    } catch (java.io.IOException impossible) {
+    } catch (IOException impossible) {
       throw new IllegalStateException(impossible);
     }
   }
@@ -213,8 +229,10 @@ class TaskConnectionsServiceTest {
   void aNodeCallsItsStorageDriverForTheLeader() {
     Answers<ConnectionRequest> requests = listen("n1");
     DriverCall call = DriverCall.newBuilder().setDriver("d").setMethod("CreateVolume").build();
-    CompletableFuture<DriverAnswer> made = new DriverConnections(channels.getFirst()).call("n1", call);
-    CompletableFuture<DriverAnswer> refused = new DriverConnections(channels.getFirst()).call("n1", call);
+    CompletableFuture<ByteString> made =
+        service.rpc().call(OpenConnection.newBuilder().setNodeId("n1").setDriver(call).build(), TIMEOUT);
+    CompletableFuture<ByteString> refused =
+        service.rpc().call(OpenConnection.newBuilder().setNodeId("n1").setDriver(call).build(), TIMEOUT);
     environment.runDue();
     Answers<ToTask> answers = new Answers<>();
     StreamObserver<FromTask> node = openFromNode("n1", requests.messages.getFirst().getConnectionId(), answers);
@@ -224,10 +242,129 @@ class TaskConnectionsServiceTest {
     node.onNext(FromTask.newBuilder().setOpened(ConnectionOpened.getDefaultInstance()).build());
     node.onNext(FromTask.newBuilder().setOutput(answer.toByteString()).build());
     node.onCompleted();
-    assertThat(made).isCompletedWithValue(answer);
+    assertThat(made).isCompletedWithValue(answer.toByteString());
     openFromNode("n1", requests.messages.getLast().getConnectionId(), new Answers<>())
         .onNext(FromTask.newBuilder().setRefusal("an earlier release").build());
     assertThat(Status.fromThrowable(refused.exceptionNow()).getDescription()).isEqualTo("an earlier release");
+  }
+
+  private CompletableFuture<ByteString> call() {
+    CompletableFuture<ByteString> answer = service.rpc().call(IMAGE, TIMEOUT);
+    environment.runDue();
+    return answer;
+  }
+
+  private static String failure(CompletableFuture<?> call) {
+    return call.exceptionNow().getMessage();
+  }
+
+  @Test
+  void onlyAFollowerAsksTheLeaderOverAChannel() {
+    Answers<ConnectionRequest> requests = listen("n1");
+    leads = false;
+    call();
+    assertThat(requests.messages).hasSize(1);
+    channels.getFirst().shutdownNow();
+    assertThat(failure(call())).startsWith("UNAVAILABLE");
+    leads = true;
+    call();
+    assertThat(requests.messages).hasSize(2);
+  }
+
+  @Test
+  void usersAndCallsToNodesHaveALimitEach() {
+    listen("n1");
+    CompletableFuture<ByteString> first = call();
+    assertThat(List.of(new User().connect(), new User().connect()))
+        .allSatisfy(user -> assertThat(user.answers.status.isOk()).isTrue());
+    assertThat(List.of(first, call())).noneMatch(CompletableFuture::isDone);
+    assertThat(failure(call())).startsWith("RESOURCE_EXHAUSTED: too many calls to nodes");
+    assertThat(new User().connect().answers.failure()).startsWith("RESOURCE_EXHAUSTED: too many connections");
+  }
+
+  @Test
+  void aCallEndsAtItsTimeoutOrWithItsContext() throws Exception {
+    Answers<ConnectionRequest> requests = listen("n1");
+    CompletableFuture<ByteString> late = call();
+    Answers<ToTask> toLate = new Answers<>();
+    Answers<ToTask> toCancelled = new Answers<>();
+    CompletableFuture<ByteString> cancelled;
+    try (Context.CancellableContext context = Context.current().withCancellation()) {
+      cancelled = context.call(() -> service.rpc().call(IMAGE, TIMEOUT));
+      environment.runDue();
+      openFromNode("n1", requests.messages.getFirst().getConnectionId(), toLate);
+      openFromNode("n1", requests.messages.getLast().getConnectionId(), toCancelled);
+    }
+    environment.runDue();
+    assertThat(failure(cancelled)).startsWith("CANCELLED");
+    assertThat(List.of(toLate.completed, toCancelled.completed)).containsExactly(false, true);
+    environment.runFor(TIMEOUT);
+    assertThat(failure(late)).isEqualTo("DEADLINE_EXCEEDED: the node did not answer within 60 s");
+    assertThat(toLate.completed).isTrue();
+  }
+
+  @Test
+  void aFollowUpCallOutlivesTheConnectionOfTheFirst() {
+    Answers<ConnectionRequest> requests = listen("n1");
+    CompletableFuture<ByteString> second = call().thenCompose(_ -> service.rpc().call(IMAGE, TIMEOUT));
+    for (String answer : List.of("first", "second")) {
+      StreamObserver<FromTask> node = openFromNode("n1", requests.messages.getLast().getConnectionId(), new Answers<>());
+      node.onNext(output(answer));
+      node.onCompleted();
+      environment.runDue();
+    }
+    assertThat(second).isCompletedWithValue(ByteString.copyFromUtf8("second"));
+  }
+
+  @Test
+  void aStreamIsReadFromTheNodeOnlyAsFastAsItsReaderTakesIt() throws IOException {
+    Answers<ConnectionRequest> requests = listen("n1");
+    List<CompletableFuture<Void>> relays = new ArrayList<>();
+    String name = UUID.randomUUID().toString();
+    servers.add(InProcessServerBuilder.forName(name).directExecutor().addService(new ImagesGrpc.ImagesImplBase() {
+      @Override
+      public void read(ReadImageRequest request, StreamObserver<ImageBytes> reader) {
+        relays.add(service.rpc().stream(IMAGE, (ServerCallStreamObserver<ImageBytes>) reader, status -> status).start());
+      }
+    }).build().start());
+    channels.add(InProcessChannelBuilder.forName(name).directExecutor().build());
+    ClientCall<ReadImageRequest, ImageBytes> reader = channels.getLast().newCall(ImagesGrpc.getReadMethod(), CallOptions.DEFAULT);
+    List<String> read = new ArrayList<>();
+    reader.start(new ClientCall.Listener<>() {
+      @Override
+      public void onMessage(ImageBytes message) {
+        read.add(message.getData().toStringUtf8());
+      }
+    }, new Metadata());
+    reader.sendMessage(ReadImageRequest.getDefaultInstance());
+    reader.halfClose();
+    environment.runDue();
+    Answers<ToTask> toNode = new Answers<>();
+    ClientCallStreamObserver<FromTask> node =
+        (ClientCallStreamObserver<FromTask>) openFromNode("n1", requests.messages.getFirst().getConnectionId(), toNode);
+    node.onNext(output("a"));
+    assertThat(node.isReady()).isFalse();
+    reader.request(2);
+    assertThat(read).containsExactly("a");
+    assertThat(node.isReady()).isTrue();
+    reader.cancel("enough", null);
+    environment.runDue();
+    assertThat(toNode.completed).isTrue();
+    assertThat(relays.getFirst()).isDone();
+  }
+
+  @Test
+  void aScheduledCommandReportsItsExitCodeAndOutput() {
+    Answers<ConnectionRequest> requests = listen("n1");
+    CompletableFuture<CommandEnd> end = service.rpc().exec("t1", "backup", TaskCommand.getDefaultInstance());
+    CompletableFuture<CommandEnd> missing = service.rpc().exec("t2", "backup", TaskCommand.getDefaultInstance());
+    environment.runDue();
+    StreamObserver<FromTask> node = openFromNode("n1", requests.messages.getFirst().getConnectionId(), new Answers<>());
+    node.onNext(output("disk full"));
+    node.onNext(FromTask.newBuilder().setExitCode(3).build());
+    node.onCompleted();
+    assertThat(end).isCompletedWithValue(CommandEnd.newBuilder().setExitCode(3).setOutput("disk full").build());
+    assertThat(missing.resultNow().getError()).isEqualTo("task t2 not found");
   }
 
   @Test

@@ -77,7 +77,7 @@ public final class AuditedCalls implements ServerInterceptor {
 
   /** Only the program of a command is named: its arguments may hold passwords. */
   private void reportConnection(OpenConnection open, ToTask part, Context call) {
-    if (part.hasOpen() && open.hasCommand() && !isScheduled(open, call)) {
+    if (part.hasOpen() && open.hasCommand()) {
       report(Action.EXEC, open.getCommand().getWordsList().stream().findFirst().orElse("").strip().split("\\s")[0], open, call);
     } else if (part.hasOpen() && open.hasPort()) {
       report(Action.PORT_FORWARD, "port " + Integer.toUnsignedString(open.getPort()), open, call);
@@ -89,10 +89,6 @@ public final class AuditedCalls implements ServerInterceptor {
             + path.substring(path.lastIndexOf('/') + 1) + ")").strip(), open, call);
       }
     }
-  }
-
-  private static boolean isScheduled(OpenConnection open, Context call) {
-    return CallingUser.KEY.get(call) == null && open.getCaller().equals("the schedule");
   }
 
   private void report(Action action, String detail, OpenConnection open, Context call) {

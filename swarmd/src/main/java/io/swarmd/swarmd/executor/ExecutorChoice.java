@@ -2,6 +2,7 @@ package io.swarmd.swarmd.executor;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.swarmd.agent.NodeFeatures;
 import io.swarmd.agent.docker.DeferredExecutor;
 import io.swarmd.agent.docker.DockerExecutor;
 import io.swarmd.agent.docker.engine.Engine;
@@ -112,33 +113,41 @@ public enum ExecutorChoice {
    *
    * @param stateDirectory the node's; records of processes are stored below it
    * @param nodeId the node whose tasks it runs
+   * @param features where the executor's images, volumes and networks register
    * @throws IOException when the directory cannot be written
    * @throws IllegalStateException when this machine lacks something the executor needs, with a message that names it
    */
-  public TaskExecutor open(Path stateDirectory, LocalEngine engine, String nodeId, Networks networks) throws IOException {
+  public TaskExecutor open(Path stateDirectory, LocalEngine engine, String nodeId, Networks networks, NodeFeatures features)
+      throws IOException {
     return switch (this) {
       case HOLLOW, BESIDE -> new HollowExecutor(MachineDescription.hostname(), HOLLOW_CPUS, HOLLOW_MEMORY_BYTES, engine.labels());
-      case PROCESS -> processes(stateDirectory, nodeId, networks, (processes, carrying) -> processes);
-      case AUTO -> processes(stateDirectory, nodeId, networks, (processes, carrying) -> DeferredExecutor.start(engine.place(),
-          Optional.of(processes), () -> beside(stateDirectory, engine, nodeId, carrying)));
+      case PROCESS -> processes(stateDirectory, nodeId, networks, features, (processes, _) -> processes);
+      case AUTO -> processes(stateDirectory, nodeId, networks, features, (processes, carrying) -> DeferredExecutor.start(
+          engine.place(), Optional.of(processes),
+          () -> beside(stateDirectory, engine, nodeId, carrying).register(features, carrying)));
       case DOCKER -> {
         endProcesses(stateDirectory);
         yield DeferredExecutor.start(
-            engine.place(), Optional.empty(), () -> containers(stateDirectory, engine, nodeId, networks));
+            engine.place(), Optional.empty(), () -> containers(stateDirectory, engine, nodeId, networks, features));
       }
     };
   }
 
-  private static TaskExecutor processes(Path stateDirectory, String nodeId, Networks networks,
+  private static TaskExecutor processes(Path stateDirectory, String nodeId, Networks networks, NodeFeatures features,
       BiFunction<TaskExecutor, TaskNetworks, TaskExecutor> wrap) throws IOException {
     TaskNetworks carrying = networks.open(nodeId);
     try {
-      return new NetworkedExecutor(wrap.apply(
-          ProcessExecutor.open(records(stateDirectory), real(carrying)), carrying), carrying);
+      return networked(wrap.apply(ProcessExecutor.open(records(stateDirectory), real(carrying)), carrying), carrying, features);
     } catch (IOException | RuntimeException failure) {
       carrying.close();
       throw failure;
     }
+  }
+
+  private static TaskExecutor networked(TaskExecutor executor, TaskNetworks networks, NodeFeatures features) {
+    NetworkedExecutor networked = new NetworkedExecutor(executor, networks);
+    features.onNetworks(networked);
+    return networked;
   }
 
   static Path records(Path stateDirectory) {
@@ -153,7 +162,7 @@ public enum ExecutorChoice {
   }
 
   /** For an Engine that appears while processes run: it uses the same networks. */
-  private static TaskExecutor beside(Path stateDirectory, LocalEngine engine, String nodeId, TaskNetworks carrying) {
+  private static DockerExecutor beside(Path stateDirectory, LocalEngine engine, String nodeId, TaskNetworks carrying) {
     if (real(carrying).isEmpty()) {
       return engine.open(stateDirectory, nodeId, Optional.empty());
     }
@@ -165,17 +174,19 @@ public enum ExecutorChoice {
   }
 
   /** An Engine that does not support our networks can still run containers. */
-  private static TaskExecutor containers(Path stateDirectory, LocalEngine engine, String nodeId, Networks networks) {
+  private static TaskExecutor containers(Path stateDirectory, LocalEngine engine, String nodeId, Networks networks,
+      NodeFeatures features) {
     TaskNetworks carrying = networks.open(nodeId, engine.address());
     if (real(carrying).isPresent()) {
       try {
-        return new NetworkedExecutor(engine.open(stateDirectory, nodeId, Optional.of(carrying)), carrying);
+        return networked(
+            engine.open(stateDirectory, nodeId, Optional.of(carrying)).register(features, carrying), carrying, features);
       } catch (IllegalStateException refusal) {
         carrying.close();
         carrying = Networks.without(refusal.getMessage());
       }
     }
-    return new NetworkedExecutor(engine.open(stateDirectory, nodeId, Optional.empty()), carrying);
+    return networked(engine.open(stateDirectory, nodeId, Optional.empty()).register(features, carrying), carrying, features);
   }
 
   private static Optional<TaskNetworks> real(TaskNetworks networks) {

@@ -8,17 +8,19 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
+import io.swarmd.api.v1.DriverAnswer;
+import io.swarmd.api.v1.DriverCall;
+import io.swarmd.api.v1.OpenConnection;
 import io.swarmd.controlapi.forward.LeaderChannels;
 import io.swarmd.controlapi.forward.LeaderProxy;
 import io.swarmd.controlapi.forward.Port;
 import io.swarmd.controlapi.health.HealthService;
-import io.swarmd.dispatcher.connection.CommandConnections;
 import io.swarmd.dispatcher.connection.ConnectionLimits;
 import io.swarmd.dispatcher.connection.ConnectionRequestsService;
-import io.swarmd.dispatcher.connection.DriverConnections;
-import io.swarmd.dispatcher.connection.ImageConnections;
 import io.swarmd.dispatcher.connection.NodeCalls;
+import io.swarmd.dispatcher.connection.NodeRpc;
 import io.swarmd.dispatcher.connection.TaskConnectionsService;
+import io.swarmd.dispatcher.image.ImageCalls;
 import io.swarmd.dispatcher.image.ImageFinder;
 import io.swarmd.dispatcher.image.ImageSourcesService;
 import io.swarmd.dispatcher.image.ImagesService;
@@ -144,7 +146,7 @@ public final class Manager implements AutoCloseable {
           new ClusterInitializer(environment, store, settings.directory().certificates(), self, settings.cluster(),
               settings.availability()),
           Stream.concat(connections.leaderParts(store).stream(),
-              parts.leaderParts(connections.drivers()::call, connections.commands()::run).stream()).toList()));
+              parts.leaderParts(connections::callDriver, connections.rpc::exec).stream()).toList()));
       Authorization gate = Authorization.remote(() -> identity.current().organization(), this::isRemoved);
       remote = serveRemote(settings, gate);
       undo.keep(remote::shutdownNow);
@@ -314,14 +316,18 @@ public final class Manager implements AutoCloseable {
     audit.close();
   }
 
-  /** The parts of a manager that connect users to processes in tasks. */
+  /** The parts of a manager that connect users to tasks, and that call nodes. */
   private static final class ConnectionParts implements AutoCloseable {
+
+    /** Nodes let a CSI plugin work for two minutes, and need some time to connect. */
+    private static final Duration CSI_TIMEOUT = Duration.ofSeconds(150);
 
     private final Environment environment;
     private final AtomicReference<Optional<NodeCalls>> nodeCalls = new AtomicReference<>(Optional.empty());
     /** Connects to this manager's own socket, which forwards to the leader what only the leader can do. */
     private final ManagedChannel leader;
     private final TaskConnectionsService connections;
+    private final NodeRpc rpc;
     private final AtomicReference<Optional<ImageFinder>> imageFinder = new AtomicReference<>(Optional.empty());
     private final ImagesService images;
     private final VolumeMovesService moves;
@@ -330,9 +336,10 @@ public final class Manager implements AutoCloseable {
     ConnectionParts(Environment environment, Environment lasting, Store store, ManagerGroup group, Path controlSocket) {
       this.environment = environment;
       this.leader = ControlSocket.channel(controlSocket).build();
-      this.connections = new TaskConnectionsService(lasting, store, group, leader, ConnectionLimits.standard());
-      this.images = new ImagesService(store, new ImageConnections(leader));
-      this.moves = new VolumeMovesService(store, new ImageConnections(leader));
+      this.connections = new TaskConnectionsService(lasting, store, group, nodeCalls::get, leader, ConnectionLimits.standard());
+      this.rpc = connections.rpc();
+      this.images = new ImagesService(store, rpc);
+      this.moves = new VolumeMovesService(store, rpc);
     }
 
     /** The services of both the remote port and the control socket. */
@@ -341,13 +348,10 @@ public final class Manager implements AutoCloseable {
           images, moves, new ImageSourcesService(imageFinder::get));
     }
 
-    CommandConnections commands() {
-      return new CommandConnections(leader);
-    }
-
-    /** The CSI plugins of all nodes. */
-    DriverConnections drivers() {
-      return new DriverConnections(leader);
+    /** Calls the controller of a CSI plugin on a node (dispatch sheet, 12.6). A failure of the plugin is an answer. */
+    CompletableFuture<DriverAnswer> callDriver(String nodeId, DriverCall call) {
+      return rpc.call(OpenConnection.newBuilder().setNodeId(nodeId).setDriver(call).build(), CSI_TIMEOUT)
+          .thenApply(answer -> NodeRpc.parse(DriverAnswer.parser(), answer));
     }
 
     /** Start before nodes have sessions, over which they listen. */
@@ -355,7 +359,7 @@ public final class Manager implements AutoCloseable {
       return List.of(
           part("node-calls", nodeCalls, term -> new NodeCalls(environment, term, ConnectionLimits.standard())),
           part("images", imageFinder, term ->
-              new ImageFinder(environment, term, store, new ImageConnections(leader)::ask, new SecureRandom())));
+              new ImageFinder(environment, term, store, ImageCalls.over(rpc), new SecureRandom())));
     }
 
     /** @param current what the services use while this manager leads */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.swarmd.agent.Agent;
 import io.swarmd.agent.AgentSettings;
+import io.swarmd.agent.NodeFeatures;
 import io.swarmd.agent.database.RocksLibrary;
 import io.swarmd.agent.database.RocksTaskDatabase;
 import io.swarmd.agent.dispatch.ManagerConnections;
@@ -134,12 +135,13 @@ public final class Node implements AutoCloseable {
     RocksLibrary.load(); // before the manager's store, which would make RocksDB load it in its own way
     CompletableFuture<Void> managing = manager.begin(!known || data.holdsMember() || managers.all().isEmpty());
     networks = new Networks(environment, options.dataPath(), options.tunnel, managers, Optional.of(identity));
+    NodeFeatures features = new NodeFeatures(ManagerConnections.of(manager::channel, managers, identity));
     executor = made.keep(options.ownExecutor.isPresent() ? options.ownExecutor.get()
-        : choice.open(directory.path(), engine, identity.current().nodeId(), networks));
+        : choice.open(directory.path(), engine, identity.current().nodeId(), networks, features));
     storage = made.keep(CsiPlugins.find(environment, options, choice));
     news = new AgentEventHandler(environment, identity, new TrustedRoots(identity, directory.certificates()), managers,
         renewer::renewNow, this::failed, new PolicyMarker(directory.path()));
-    agent = newAgent(options);
+    agent = newAgent(options, features);
     measuring.showUsage(agent::usage, environment::now, directory.path());
     try {
       // Start the agent while the manager starts: tasks that kept running wait for DNS answers.
@@ -196,7 +198,7 @@ public final class Node implements AutoCloseable {
     renewer.renewNow(Optional.empty());
   }
 
-  private Agent newAgent(Options options) {
+  private Agent newAgent(Options options, NodeFeatures features) {
     AgentSettings settings = AgentSettings.defaults().withTlsInfo(() -> TlsInfo.of(identity.current()))
         .whenJoining(!options.joinAddress.isEmpty()).withGenericResources(options.genericResources());
     if (!options.hostname.isEmpty()) {
@@ -204,9 +206,7 @@ public final class Node implements AutoCloseable {
     }
     RocksTaskDatabase tasks = RocksTaskDatabase.open(directory.path().resolve("worker").resolve("tasks"));
     try {
-      return new Agent(
-          environment, settings, ManagerConnections.of(manager::channel, managers, identity), executor, storage,
-          tasks, news);
+      return new Agent(environment, settings, features, executor, storage, tasks, news);
     } catch (RuntimeException | Error failed) {
       tasks.close();
       throw failed;

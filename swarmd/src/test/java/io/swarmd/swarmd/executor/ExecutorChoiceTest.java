@@ -3,6 +3,7 @@ package io.swarmd.swarmd.executor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarmd.agent.NodeFeatures;
 import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.identity.remote.KnownManagers;
 import io.swarmd.loop.RealEnvironment;
@@ -31,7 +32,9 @@ class ExecutorChoiceTest {
     Networks none = new Networks(new RealEnvironment(), new DataPath(DataPath.OFF, List.of()), new TunnelOptions(),
         new KnownManagers(new Random(1), List.of(), managers -> { }), Optional.empty());
     return ExecutorChoice.parse(choice).settled(named(nowhere()))
-        .open(state, LocalEngine.of(named(nowhere())), "n", none);
+        .open(state, LocalEngine.of(named(nowhere())), "n", none, new NodeFeatures(_ -> {
+          throw new IllegalStateException("no manager is known");
+        }));
   }
 
   @Test

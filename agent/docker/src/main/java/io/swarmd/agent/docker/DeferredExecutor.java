@@ -5,21 +5,14 @@ import io.swarmd.agent.docker.engine.EngineInfo;
 import io.swarmd.agent.exec.TaskController;
 import io.swarmd.agent.exec.TaskDependencies;
 import io.swarmd.agent.exec.TaskExecutor;
-import io.swarmd.agent.image.ClusterImages;
-import io.swarmd.agent.image.OfferedImages;
-import io.swarmd.agent.move.OfferedVolumes;
-import io.swarmd.agent.move.RemoteVolumes;
-import io.swarmd.agent.network.Attachments;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
-import io.swarmd.api.v1.NetworksMessage;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -39,11 +32,8 @@ public final class DeferredExecutor implements TaskExecutor {
   private final Supplier<TaskExecutor> open;
   private final CompletableFuture<TaskExecutor> found = new CompletableFuture<>();
   private final Thread search = Thread.ofVirtual().name("engine-search").unstarted(this::search);
-  /** The last values that were set, for the executor that is opened later. */
-  private Consumer<TaskExecutor> attachments = executor -> { };
-  private Consumer<TaskExecutor> images = executor -> { };
-  private Consumer<TaskExecutor> volumes = executor -> { };
-  private Consumer<TaskExecutor> configuration = executor -> { };
+  /** The last node object, for the executor that is opened later. */
+  private Optional<Node> configuration = Optional.empty();
   private volatile boolean missing;
   private volatile boolean closed;
 
@@ -90,7 +80,7 @@ public final class DeferredExecutor implements TaskExecutor {
       executor.close();
       return;
     }
-    attachments.andThen(images).andThen(volumes).andThen(configuration).accept(executor);
+    configuration.ifPresent(executor::configure);
     fallback.ifPresent(first -> {
       log.info("found the Engine at {}: new tasks run there", address.get());
       // The new executor has no tasks yet; the other one keeps its own.
@@ -135,47 +125,9 @@ public final class DeferredExecutor implements TaskExecutor {
   }
 
   @Override
-  public synchronized void setAttachments(Attachments given) {
-    attachments = executor -> executor.setAttachments(given);
-    all().forEach(attachments);
-  }
-
-  @Override
-  public synchronized void setImages(ClusterImages given) {
-    images = executor -> executor.setImages(given);
-    all().forEach(images);
-  }
-
-  @Override
-  public Optional<OfferedImages> images() {
-    return all().flatMap(executor -> executor.images().stream()).findFirst();
-  }
-
-  @Override
-  public synchronized void setVolumes(RemoteVolumes given) {
-    volumes = executor -> executor.setVolumes(given);
-    all().forEach(volumes);
-  }
-
-  @Override
-  public Optional<OfferedVolumes> volumes() {
-    return all().flatMap(executor -> executor.volumes().stream()).findFirst();
-  }
-
-  @Override
   public synchronized void configure(Node node) {
-    configuration = executor -> executor.configure(node);
-    all().forEach(configuration);
-  }
-
-  @Override
-  public void setNetworks(NetworksMessage message) {
-    all().forEach(executor -> executor.setNetworks(message));
-  }
-
-  @Override
-  public void networksUntold() {
-    all().forEach(TaskExecutor::networksUntold);
+    configuration = Optional.of(node);
+    all().forEach(executor -> executor.configure(node));
   }
 
   /** Also ends the search. */

@@ -1,6 +1,7 @@
 package io.swarmd.agent.docker;
 
 import com.github.dockerjava.api.model.Container;
+import io.swarmd.agent.NodeFeatures;
 import io.swarmd.agent.docker.engine.ContainerEvents;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineInfo;
@@ -16,7 +17,9 @@ import io.swarmd.agent.exec.TaskController;
 import io.swarmd.agent.exec.TaskDependencies;
 import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.agent.image.ClusterImages;
+import io.swarmd.agent.image.ManagersImages;
 import io.swarmd.agent.image.OfferedImages;
+import io.swarmd.agent.move.ManagersVolumes;
 import io.swarmd.agent.move.OfferedVolumes;
 import io.swarmd.agent.move.RemoteVolumes;
 import io.swarmd.agent.network.Attachments;
@@ -25,6 +28,7 @@ import io.swarmd.api.ContainerSpec.DNSConfig;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.OpenConnection.ToCase;
 import io.swarmd.model.expansion.PayloadTemplates;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.sticky.Sticky;
@@ -202,13 +206,27 @@ public final class DockerExecutor implements TaskExecutor {
     }
   }
 
-  @Override
-  public void setImages(ClusterImages images) {
+  /**
+   * Registers images, volumes and attachments with the node. To be called before any task runs.
+   *
+   * @param networks may pass images directly between nodes
+   */
+  public DockerExecutor register(NodeFeatures features, TaskNetworks networks) {
+    features.withAttachments(this::setAttachments);
+    setImages(networks.images(new ManagersImages(features.managers())));
+    setVolumes(new ManagersVolumes(features.managers()));
+    images().map(networks::images).ifPresent(
+        images -> features.handle(ToCase.IMAGE, (request, answer) -> images.answer(request.getImage(), answer)));
+    volumes().ifPresent(
+        volumes -> features.handle(ToCase.VOLUME, (request, answer) -> volumes.send(request.getVolume(), answer)));
+    return this;
+  }
+
+  void setImages(ClusterImages images) {
     context.images().ifPresent(exchange -> exchange.setCluster(images));
   }
 
-  @Override
-  public Optional<OfferedImages> images() {
+  Optional<OfferedImages> images() {
     return context.images().map(ImageExchange::offered);
   }
 
@@ -222,18 +240,15 @@ public final class DockerExecutor implements TaskExecutor {
     return this;
   }
 
-  @Override
-  public void setVolumes(RemoteVolumes volumes) {
+  void setVolumes(RemoteVolumes volumes) {
     context.moves().setOthers(volumes);
   }
 
-  @Override
-  public Optional<OfferedVolumes> volumes() {
+  Optional<OfferedVolumes> volumes() {
     return context.moves().offered();
   }
 
-  @Override
-  public void setAttachments(Attachments attachments) {
+  void setAttachments(Attachments attachments) {
     this.attachments = attachments;
     context.plugin().ifPresent(plugin -> plugin.setAttachments(attachments));
   }

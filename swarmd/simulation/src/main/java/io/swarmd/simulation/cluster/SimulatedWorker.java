@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.swarmd.agent.Agent;
 import io.swarmd.agent.AgentListener;
 import io.swarmd.agent.AgentSettings;
+import io.swarmd.agent.NodeFeatures;
 import io.swarmd.agent.database.MemoryTaskDatabase;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
@@ -64,7 +65,9 @@ public final class SimulatedWorker {
   void start() {
     ProcessEnvironment process = new ProcessEnvironment(environment, clockShift);
     AgentSettings settings = AgentSettings.defaults().withTlsInfo(certificate::tlsInfo);
-    Agent agent = new Agent(process, settings, connections, machine, disks, database, new AgentListener() {
+    NodeFeatures features = new NodeFeatures(connections);
+    features.onNetworks(machine);
+    Agent agent = new Agent(process, settings, features, machine, disks, database, new AgentListener() {
       @Override
       public void changed(Optional<Node> node, Optional<ByteString> rootCa) {
         certificate.changed(node, rootCa);

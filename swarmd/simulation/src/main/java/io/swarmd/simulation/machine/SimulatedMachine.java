@@ -3,6 +3,7 @@ package io.swarmd.simulation.machine;
 import io.swarmd.agent.exec.TaskController;
 import io.swarmd.agent.exec.TaskDependencies;
 import io.swarmd.agent.exec.TaskExecutor;
+import io.swarmd.agent.network.NetworkListener;
 import io.swarmd.api.EncryptionKey;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
@@ -26,7 +27,7 @@ import java.util.function.Function;
  * A machine whose tasks take time to prepare, start and stop, and fail or end at random. When the agent is killed, tasks keep
  * running and the next agent takes them over.
  */
-public final class SimulatedMachine implements TaskExecutor {
+public final class SimulatedMachine implements TaskExecutor, NetworkListener {
 
   /** Where the managers see every machine. */
   public static final String ADDRESS = "192.0.2.7";
@@ -148,6 +149,7 @@ public final class SimulatedMachine implements TaskExecutor {
   }
 
   @Override
+  @SuppressWarnings("deprecation")
   public void setNetworkKeys(List<EncryptionKey> keys) {
     observer.keysReceived(nodeId, keys);
   }

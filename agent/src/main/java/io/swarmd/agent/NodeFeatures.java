@@ -1,0 +1,71 @@
+package io.swarmd.agent;
+
+import io.swarmd.agent.connection.CallHandler;
+import io.swarmd.agent.dispatch.DispatcherConnections;
+import io.swarmd.agent.dispatch.ManagerRpc;
+import io.swarmd.agent.network.Attachments;
+import io.swarmd.agent.network.NetworkListener;
+import io.swarmd.api.v1.OpenConnection.ToCase;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Connects the features of a node with its {@link Agent}. A feature may register before the agent exists, or long after it has
+ * started, as when a Docker Engine is found late. Thread-safe.
+ */
+public final class NodeFeatures {
+
+  private final DispatcherConnections managers;
+  private final Map<ToCase, CallHandler> handlers = new ConcurrentHashMap<>(Map.of(
+      ToCase.IMAGE, (_, _) -> {
+        throw new IllegalStateException("this node has no images");
+      },
+      ToCase.VOLUME, (_, _) -> {
+        throw new IllegalStateException("it has no Engine of its own now");
+      }));
+  private final CompletableFuture<Attachments> attachments = new CompletableFuture<>();
+  private volatile Optional<NetworkListener> networks = Optional.empty();
+
+  public NodeFeatures(DispatcherConnections managers) {
+    this.managers = managers;
+  }
+
+  /** For a feature's own calls to the managers. */
+  public ManagerRpc managers() {
+    return new ManagerRpc(managers);
+  }
+
+  /** Sets the handler for one kind of call from the managers. */
+  public void handle(ToCase kind, CallHandler handler) {
+    handlers.put(kind, handler);
+  }
+
+  /** Sets the listener for network updates. It must be set before the node is first described, or it misses the full state. */
+  public void onNetworks(NetworkListener listener) {
+    networks = Optional.of(listener);
+  }
+
+  /** Runs the action as soon as there is an agent, before any task runs. */
+  public void withAttachments(Consumer<Attachments> action) {
+    attachments.thenAccept(action);
+  }
+
+  public Optional<CallHandler> handler(ToCase kind) {
+    return Optional.ofNullable(handlers.get(kind));
+  }
+
+  DispatcherConnections connections() {
+    return managers;
+  }
+
+  Optional<NetworkListener> networks() {
+    return networks;
+  }
+
+  void setAttachments(Attachments ofAgent) {
+    attachments.complete(ofAgent);
+  }
+}

@@ -1,0 +1,16 @@
+package io.swarmd.agent.connection;
+
+import io.swarmd.api.v1.OpenConnection;
+import java.io.IOException;
+import java.io.OutputStream;
+
+/** Answers one kind of call from a manager to this node (dispatch sheet, 12.8). */
+@FunctionalInterface
+public interface CallHandler {
+
+  /**
+   * Runs on its own thread and may block. Writing blocks while the manager reads more slowly, and fails once the manager has
+   * cancelled. The caller receives the message of an exception, also after the first byte.
+   */
+  void answer(OpenConnection request, OutputStream answer) throws IOException;
+}

@@ -1,0 +1,125 @@
+package io.swarmd.agent.dispatch;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.grpc.Status;
+import io.grpc.StatusException;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.BlockingClientCall;
+import io.swarmd.api.v1.ImageBytes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/**
+ * Lets a feature of the node call a manager with a generated blocking stub. Each call has its own connection, so that heartbeats
+ * never wait behind an image or a volume. Thread-safe.
+ */
+public final class ManagerRpc {
+
+  /** Managers relay few images at a time, so a stream may wait for its turn. Without a limit, a dead manager would block it. */
+  private static final int SILENCE_MINUTES = 10;
+
+  private final DispatcherConnections managers;
+
+  public ManagerRpc(DispatcherConnections managers) {
+    this.managers = managers;
+  }
+
+  /** The text of a failure, for users. */
+  public static String reason(Status status) {
+    return Objects.requireNonNullElse(status.getDescription(), status.getCode().toString());
+  }
+
+  private DispatcherClient connect() {
+    try {
+      return managers.connect(Runnable::run);
+    } catch (RuntimeException none) {
+      throw Status.UNAVAILABLE.withDescription(none.getMessage()).withCause(none).asRuntimeException();
+    }
+  }
+
+  /** Makes a unary call. Throws a {@link StatusRuntimeException} if it fails or no manager is known. */
+  public <T> T call(Function<Channel, T> stub) {
+    DispatcherClient manager = connect();
+    boolean available = true;
+    try {
+      return stub.apply(manager.channel());
+    } catch (StatusRuntimeException failure) {
+      available = failure.getStatus().getCode() != Status.Code.UNAVAILABLE;
+      throw failure;
+    } finally {
+      manager.close(available);
+    }
+  }
+
+  /** Opens a stream of bytes. Closing it, from any thread, cancels the call. */
+  public InputStream stream(Function<Channel, BlockingClientCall<?, ImageBytes>> stub) throws IOException {
+    try {
+      DispatcherClient manager = connect();
+      return new Bytes(manager, stub.apply(manager.channel()));
+    } catch (StatusRuntimeException failure) {
+      throw new IOException(reason(failure.getStatus()), failure);
+    }
+  }
+
+  private static final class Bytes extends InputStream {
+
+    private final DispatcherClient manager;
+    private final BlockingClientCall<?, ImageBytes> call;
+    private ByteString unread = ByteString.EMPTY;
+    private volatile boolean available = true;
+
+    Bytes(DispatcherClient manager, BlockingClientCall<?, ImageBytes> call) {
+      this.manager = manager;
+      this.call = call;
+    }
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+      while (unread.isEmpty() && length > 0) {
+        ImageBytes message = next();
+        if (message == null) {
+          return -1;
+        }
+        unread = message.getData();
+      }
+      int taken = Math.min(length, unread.size());
+      unread.substring(0, taken).copyTo(target, offset);
+      unread = unread.substring(taken);
+      return taken;
+    }
+
+    /** Returns null at the end of the stream. */
+    private ImageBytes next() throws IOException {
+      try {
+        return call.read(SILENCE_MINUTES, TimeUnit.MINUTES);
+      } catch (StatusException failure) {
+        available = failure.getStatus().getCode() != Status.Code.UNAVAILABLE;
+        throw new IOException(reason(failure.getStatus()), failure);
+      } catch (TimeoutException silence) {
+        throw new IOException("nothing came for " + SILENCE_MINUTES + " minutes", silence);
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException();
+      }
+    }
+
+    @Override
+    public void close() {
+      boolean succeeded = available;
+      call.cancel("ended by the agent", null);
+      manager.close(succeeded);
+    }
+  }
+}
