@@ -33,7 +33,8 @@ public interface TaskExecutor extends AutoCloseable {
   /**
    * Called with all gossip and encryption keys of the cluster's networks when one of them is new.
    *
-   * @deprecated no executor of swarmd needs them: the keys also arrive at a {@link io.swarmd.agent.network.NetworkListener}
+   * @deprecated no executor of swarmd uses them; its networks get the gossip keys as a {@link
+   *     io.swarmd.agent.network.NetworkListener}
    */
   @Deprecated
   default void setNetworkKeys(List<EncryptionKey> keys) {}
