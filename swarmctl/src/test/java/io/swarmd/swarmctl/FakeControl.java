@@ -60,8 +60,10 @@ import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.UpdateVolumeRequest;
 import io.swarmd.api.UpdateVolumeResponse;
 import io.swarmd.api.Volume;
+import io.swarmd.api.v1.AdviseOnServiceResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -80,6 +82,8 @@ final class FakeControl extends FakeDependencies {
   /** Runs at each request for tasks, for example to let time pass. */
   Runnable onListTasks = () -> {};
   Runnable onUpdateService = () -> {};
+  /** Empty, as from a leader of an earlier release. */
+  Optional<AdviseOnServiceResponse> advice = Optional.empty();
   /** Runs at each request for nodes. */
   Runnable onListNodes = () -> {};
 
@@ -141,7 +145,9 @@ final class FakeControl extends FakeDependencies {
   public void createService(CreateServiceRequest request, StreamObserver<CreateServiceResponse> observer) {
     Service created = Service.newBuilder().setId("created-id").setSpec(request.getSpec()).build();
     services.add(created);
-    change(observer, request, CreateServiceResponse.newBuilder().setService(created).build());
+    CreateServiceResponse.Builder answer = CreateServiceResponse.newBuilder().setService(created);
+    advice.ifPresent(answer::setAdvice);
+    change(observer, request, answer.build());
   }
 
   @Override
@@ -150,7 +156,9 @@ final class FakeControl extends FakeDependencies {
     services.stream().filter(stored -> stored.getId().equals(changed.getId()) && stored.hasScheduledRuns())
         .forEach(stored -> changed.setScheduledRuns(stored.getScheduledRuns()));
     onUpdateService.run();
-    change(observer, request, UpdateServiceResponse.newBuilder().setService(changed).build());
+    UpdateServiceResponse.Builder answer = UpdateServiceResponse.newBuilder().setService(changed);
+    advice.ifPresent(answer::setAdvice);
+    change(observer, request, answer.build());
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.swarmd.dispatcher.network;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.v1.NetworkNode;
+import io.swarmd.model.label.KnownLabels;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -17,7 +18,7 @@ import java.util.stream.Collectors;
 final class TunnelRelays {
 
   /** A node label. */
-  static final String LABEL = "swarmd.relay";
+  static final String LABEL = KnownLabels.RELAY;
 
   /** So that two may fail. Every node keeps a connection to each of them. */
   static final int MAX = 3;

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /** Answers calls from this manager's copy of the store, once that has all entries committed before the call. Thread-safe. */
 final class ConsistentReads {
@@ -52,6 +53,12 @@ final class ConsistentReads {
         observer.onCompleted();
       }
     });
+  }
+
+  /** Reads without a barrier, for a leader that has just committed. Fails if this manager is busy. */
+  <R> CompletableFuture<R> afterCommit(Function<StoreView, R> read) {
+    return !calls.tryAcquire() ? CompletableFuture.failedFuture(Status.RESOURCE_EXHAUSTED.asRuntimeException())
+        : CompletableFuture.supplyAsync(() -> read.apply(store.view()), workers).whenComplete((_, _) -> calls.release());
   }
 
   private static Status statusOf(Throwable failure) {

@@ -2,6 +2,7 @@ package io.swarmd.scheduler.waiting;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.swarmd.api.Service;
 import io.swarmd.api.v1.AdviseOnServiceRequest;
 import io.swarmd.api.v1.AdviseOnServiceResponse;
 import io.swarmd.api.v1.ExplainTasksRequest;
@@ -17,6 +18,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.access.VisibleObjects;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Answers why tasks wait for a node, or will have to. */
@@ -48,6 +50,11 @@ public final class WaitingService extends WaitingGrpc.WaitingImplBase {
         view.get(Table.SERVICE, request.getServiceId()).filter(new VisibleObjects(view, rights)::sees)
             .map(service -> ServiceAdvice.of(service, view)).orElse(List.of()))
         .build());
+  }
+
+  /** Returns the warnings for a service that this leader has just stored. */
+  public CompletableFuture<List<String>> adviseOn(Service stored) {
+    return reads.afterCommit(view -> ServiceAdvice.of(stored, view));
   }
 
   @Override

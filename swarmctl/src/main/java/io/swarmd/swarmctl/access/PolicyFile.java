@@ -17,7 +17,7 @@ import io.swarmd.compose.yaml.Value.Items;
 import io.swarmd.compose.yaml.Value.Scalar;
 import io.swarmd.compose.yaml.YamlReader;
 import io.swarmd.model.access.PolicyRules;
-import io.swarmd.swarmctl.command.ClosestWord;
+import io.swarmd.model.text.ClosestWord;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.text.Sizes;
 import java.util.ArrayList;

@@ -172,6 +172,10 @@ public final class Invocation {
     return session.err();
   }
 
+  public void warn(List<String> warnings) {
+    warnings.forEach(warning -> err().println("Warning: " + warning));
+  }
+
   /** Whether standard input is a terminal. */
   public boolean typesOnTerminal() {
     return Terminal.isAt(Terminal.INPUT);

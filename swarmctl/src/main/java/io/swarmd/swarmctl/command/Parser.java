@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl.command;
 
+import io.swarmd.model.text.ClosestWord;
 import io.swarmd.model.text.PastedText;
 import io.swarmd.swarmctl.text.Durations;
 import java.math.BigInteger;

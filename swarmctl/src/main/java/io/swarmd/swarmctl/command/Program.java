@@ -1,6 +1,7 @@
 package io.swarmd.swarmctl.command;
 
 import io.grpc.StatusRuntimeException;
+import io.swarmd.model.text.ClosestWord;
 import io.swarmd.model.text.PastedText;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.swarmctl.connection.Destination;

@@ -11,6 +11,7 @@ import io.swarmd.api.ListServicesRequest;
 import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.ListVolumesRequest;
 import io.swarmd.api.Task;
+import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.swarmctl.command.ArgumentRule;
@@ -122,11 +123,11 @@ public final class CompletionCommands {
           : line.place().flag(words.getLast()).filter(flag -> !flag.isSwitch());
       int equals = typed.startsWith("--") ? typed.indexOf('=') : -1;
       if (open.isPresent()) {
-        return values(open.get(), "", typed);
+        return values(line.place(), open.get(), "", typed);
       }
       if (equals > 0) {
         return line.place().flag(typed.substring(0, equals))
-            .map(flag -> values(flag, typed.substring(0, equals + 1), typed)).orElse(List.of());
+            .map(flag -> values(line.place(), flag, typed.substring(0, equals + 1), typed)).orElse(List.of());
       }
       return (typed.startsWith("-") ? flags(line.place()) : words(line))
           .filter(suggestion -> suggestion.word().startsWith(typed)).toList();
@@ -146,17 +147,27 @@ public final class CompletionCommands {
     }
 
     /** Suggests values for a flag; in a list only the last value is completed. */
-    private List<Suggestion> values(Flag flag, String prefix, String typed) {
+    private List<Suggestion> values(CommandPath place, Flag flag, String prefix, String typed) {
       String head = flag.kind() == Flag.Kind.LIST && typed.contains(",")
           ? typed.substring(0, typed.lastIndexOf(',') + 1) : prefix;
       Optional<Named> kind = Named.inFlag(flag.name());
-      if (flag.kind() == Flag.Kind.TEXT && flag.values().isEmpty() && kind.isEmpty() || flag.name().endsWith("-file")) {
+      boolean isLabel = List.of("--label", "--label-add").contains(flag.name());
+      if (flag.kind() == Flag.Kind.TEXT && flag.values().isEmpty() && kind.isEmpty() && !isLabel
+          || flag.name().endsWith("-file")) {
         return List.of(FILES);
       }
       return Stream.concat(flag.values().stream().map(value -> new Suggestion(value, "")),
-              kind.map(names).orElse(Stream.empty()))
+              isLabel ? labels(place) : kind.map(names).orElse(Stream.empty()))
           .map(value -> new Suggestion(head + value.word(), value.does()))
           .filter(suggestion -> suggestion.word().startsWith(typed)).toList();
+    }
+
+    /** Suggests the labels of the object that the command's group is named after. Descriptions lose their Markdown. */
+    private static Stream<Suggestion> labels(CommandPath place) {
+      return KnownLabels.all().stream()
+          .filter(label -> label.isSetByUsers() && label.target().name().equalsIgnoreCase(place.path().getFirst().name()))
+          .map(label -> new Suggestion(label.name() + (label.isSwitch() ? "=true" : "="),
+              label.help().replaceAll("[\\[`]|]\\([^)]*\\)", "")));
     }
   }
 

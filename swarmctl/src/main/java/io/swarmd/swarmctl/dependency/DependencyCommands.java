@@ -25,6 +25,7 @@ import io.swarmd.api.SecretSpec;
 import io.swarmd.api.UpdateConfigRequest;
 import io.swarmd.api.UpdateResourceRequest;
 import io.swarmd.api.UpdateSecretRequest;
+import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.service.Stack;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
@@ -45,6 +46,7 @@ import io.swarmd.swarmctl.text.Times;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -108,9 +110,13 @@ public final class DependencyCommands<T extends Message> {
             .alias("rm"));
   }
 
+  private Target target() {
+    return Target.valueOf(kind.name().toUpperCase(Locale.ROOT));
+  }
+
   private void create(Invocation in) {
     Annotations annotations =
-        Annotations.newBuilder().setName(in.argument()).putAllLabels(NewLabels.of(in)).build();
+        Annotations.newBuilder().setName(in.argument()).putAllLabels(NewLabels.of(in, target())).build();
     in.out().println(kind.create(in, annotations));
   }
 
@@ -138,7 +144,7 @@ public final class DependencyCommands<T extends Message> {
     T object = find(in, in.argument());
     Annotations before = kind.annotations(object);
     Annotations after = before.toBuilder().clearLabels()
-        .putAllLabels(LabelChanges.of(in, before.getLabelsMap())).build();
+        .putAllLabels(LabelChanges.of(in, target(), before.getLabelsMap())).build();
     if (after.equals(before) && kind.updateFlags().stream().map(Flag::name).noneMatch(in::given)) {
       throw new UsageException("no changes for " + kind.name() + " " + in.argument());
     }

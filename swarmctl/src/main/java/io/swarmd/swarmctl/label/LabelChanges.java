@@ -1,5 +1,7 @@
 package io.swarmd.swarmctl.label;
 
+import io.swarmd.model.label.Label.Target;
+import io.swarmd.model.label.LabelWarnings;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import java.util.LinkedHashMap;
@@ -17,14 +19,15 @@ public final class LabelChanges {
 
   private LabelChanges() {}
 
-  /** Returns the labels after the changes. */
-  public static Map<String, String> of(Invocation in, Map<String, String> labels) {
+  /** Returns the labels after the changes, and warns of those that have no effect on the object. */
+  public static Map<String, String> of(Invocation in, Target target, Map<String, String> labels) {
     Map<String, String> changed = new LinkedHashMap<>(labels);
     in.each(REMOVE.name()).forEach(changed::remove);
     for (String label : in.each(ADD.name())) {
       String[] parts = label.split("=", 2);
       changed.put(parts[0], parts.length > 1 ? parts[1] : "");
     }
+    in.warn(LabelWarnings.of(target, changed));
     return changed;
   }
 }

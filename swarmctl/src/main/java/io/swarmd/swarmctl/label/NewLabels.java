@@ -1,5 +1,7 @@
 package io.swarmd.swarmctl.label;
 
+import io.swarmd.model.label.Label.Target;
+import io.swarmd.model.label.LabelWarnings;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.UsageException;
@@ -12,6 +14,13 @@ public final class NewLabels {
   public static final Flag FLAG = Flag.list("--label", "labels (key=value)");
 
   private NewLabels() {}
+
+  /** Returns the labels, and warns of those that have no effect on the object. */
+  public static Map<String, String> of(Invocation in, Target target) {
+    Map<String, String> labels = of(in);
+    in.warn(LabelWarnings.of(target, labels));
+    return labels;
+  }
 
   /** @throws UsageException for a label without a value */
   public static Map<String, String> of(Invocation in) {

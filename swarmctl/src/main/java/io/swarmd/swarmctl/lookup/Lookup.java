@@ -2,7 +2,7 @@ package io.swarmd.swarmctl.lookup;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.swarmd.swarmctl.command.ClosestWord;
+import io.swarmd.model.text.ClosestWord;
 import io.swarmd.swarmctl.command.CommandException;
 import java.util.List;
 import java.util.Optional;

@@ -12,6 +12,7 @@ import io.swarmd.api.NetworkSpec;
 import io.swarmd.api.RemoveNetworkRequest;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.model.label.Label.Target;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
@@ -127,7 +128,7 @@ public final class NetworkCommands {
       }
       NetworkSpec.Builder spec = NetworkSpec.newBuilder().setAttachable(in.on("--attachable"))
           .setInternal(in.on("--internal")).setIngress(in.on("--ingress")).setIpv6Enabled(in.on("--ipv6"));
-      spec.getAnnotationsBuilder().setName(in.text("--name")).putAllLabels(NewLabels.of(in));
+      spec.getAnnotationsBuilder().setName(in.text("--name")).putAllLabels(NewLabels.of(in, Target.NETWORK));
       if (in.given("--driver")) {
         spec.setDriverConfig(driver(in));
       }

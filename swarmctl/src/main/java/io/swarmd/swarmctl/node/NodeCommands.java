@@ -21,6 +21,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.v1.NodeCapacity;
 import io.swarmd.model.container.NodeDevices;
+import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.swarmctl.command.ArgumentRule;
@@ -241,7 +242,7 @@ public final class NodeCommands {
         changed.setDesiredRole(Choice.of(in, ROLE, List.of(NodeRole.WORKER, NodeRole.MANAGER)));
       }
       Map<String, String> before = spec.getAnnotations().getLabelsMap();
-      Map<String, String> labels = LabelChanges.of(in, in.given(LABEL.name()) ? replaced(in) : before);
+      Map<String, String> labels = LabelChanges.of(in, Target.NODE, in.given(LABEL.name()) ? replaced(in) : before);
       if (!labels.equals(before)) {
         changed.getAnnotationsBuilder().clearLabels().putAllLabels(labels);
       }

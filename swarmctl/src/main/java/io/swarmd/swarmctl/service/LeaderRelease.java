@@ -6,6 +6,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.label.Label;
 import io.swarmd.model.release.Need;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
@@ -27,7 +28,7 @@ public final class LeaderRelease {
 
   /** Asks the manager only if the spec adds such a label. */
   public static void check(Invocation in, Service stored, ServiceSpec spec) {
-    if (spec.getAnnotations().getLabelsMap().keySet().stream().anyMatch(label -> label.startsWith("swarmd."))) {
+    if (Label.anyIn(spec.getAnnotations().getLabelsMap())) {
       Need.ofLabels(stored, spec).ifPresent(need -> check(in, need));
     }
   }

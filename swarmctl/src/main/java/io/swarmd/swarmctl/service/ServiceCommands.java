@@ -221,12 +221,13 @@ public final class ServiceCommands {
     private static void run(Invocation in) {
       ServiceSpec spec = in.arguments().isEmpty() ? likeTheOriginal(in) : likeDocker(in);
       LeaderRelease.check(in, spec);
-      CreateServiceResponse answer = in.control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build());
+      CreateServiceResponse answer = in.control().createService(
+          CreateServiceRequest.newBuilder().setSpec(spec).setCheckCluster(true).build());
       Service service = answer.getService();
       in.out().println(service.getId());
       ManagerWarnings.print(in, answer.getCountWarning());
       UnknownLabelWarnings.print(in, service.getSpec());
-      ManagerWarnings.print(in, service);
+      in.warn(answer.hasAdvice() ? answer.getAdvice().getWarningsList() : ManagerWarnings.ofOlderLeader(in, service));
       Progress.follow(in, service);
     }
 
@@ -312,7 +313,7 @@ public final class ServiceCommands {
       if (spec.build().equals(stored.getSpec())) {
         throw new UsageException("no changes detected");
       }
-      finish(in, send(in, stored, spec.build(), Rollback.NONE));
+      finish(in, request(in, stored, spec.build()));
     }
 
     private static void rollback(Invocation in, Service stored) {
@@ -322,14 +323,16 @@ public final class ServiceCommands {
       if (in.given(TO.name())) {
         LeaderRelease.check(in, Need.ROLLBACK_TO_VERSION);
       }
-      finish(in, in.given(TO.name()) ? send(in, request(stored, stored.getSpec()).setRollbackTo(in.number(TO.name())))
-          : send(in, stored, stored.getSpec(), Rollback.PREVIOUS));
+      UpdateServiceRequest.Builder request = request(in, stored, stored.getSpec());
+      finish(in, in.given(TO.name()) ? request.setRollbackTo(in.number(TO.name())) : request.setRollback(Rollback.PREVIOUS));
     }
 
-    private static void finish(Invocation in, Service changed) {
+    private static void finish(Invocation in, UpdateServiceRequest.Builder request) {
+      UpdateServiceResponse answer = send(in, request.setCheckCluster(true));
+      Service changed = answer.getService();
       in.out().println(changed.getId());
       UnknownLabelWarnings.print(in, changed.getSpec());
-      ManagerWarnings.print(in, changed);
+      in.warn(answer.hasAdvice() ? answer.getAdvice().getWarningsList() : ManagerWarnings.ofOlderLeader(in, changed));
       Progress.follow(in, changed);
     }
 
@@ -347,7 +350,7 @@ public final class ServiceCommands {
         }
         ServiceSpec.Builder spec = stored.getSpec().toBuilder();
         TaskCount.set(Long.parseLong(argument.substring(equals + 1)), spec);
-        Service changed = send(in, stored, spec.build(), Rollback.NONE);
+        Service changed = send(in, request(in, stored, spec.build())).getService();
         scaled.add(changed);
         in.out().println(argument.substring(0, equals) + " scaled to "
             + (changed.hasScaling() ? changed.getSpec().getReplicated().getReplicas() : argument.substring(equals + 1)));
@@ -355,18 +358,14 @@ public final class ServiceCommands {
       scaled.forEach(service -> Progress.follow(in, service));
     }
 
-    private static Service send(Invocation in, Service stored, ServiceSpec spec, Rollback rollback) {
-      LeaderRelease.check(in, stored, spec);
-      return send(in, request(stored, spec).setRollback(rollback));
-    }
-
-    private static Service send(Invocation in, UpdateServiceRequest.Builder request) {
+    private static UpdateServiceResponse send(Invocation in, UpdateServiceRequest.Builder request) {
       UpdateServiceResponse answer = in.control().updateService(request.build());
       ManagerWarnings.print(in, answer.getCountWarning());
-      return answer.getService();
+      return answer;
     }
 
-    private static UpdateServiceRequest.Builder request(Service stored, ServiceSpec spec) {
+    private static UpdateServiceRequest.Builder request(Invocation in, Service stored, ServiceSpec spec) {
+      LeaderRelease.check(in, stored, spec);
       return UpdateServiceRequest.newBuilder().setServiceId(stored.getId())
           .setServiceVersion(stored.getMeta().getVersion()).setSpec(spec);
     }
@@ -380,12 +379,12 @@ public final class ServiceCommands {
     static void print(Invocation in, ServiceSpec spec) {
       if (ServiceOption.WARN_OF_UNKNOWN_LABELS.isOn(spec)) {
         List<Node> nodes = in.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList();
-        UnknownLabels.warnings(spec, nodes).forEach(warning -> in.err().println("Warning: " + warning));
+        in.warn(UnknownLabels.warnings(spec, nodes));
       }
     }
   }
 
-  /** Warns when no node can run a service, or when no node has the label to spread it over. */
+  /** Gets and prints the warnings that managers have about a service. */
   public static final class ManagerWarnings {
 
     private static final long SECONDS = 10;
@@ -395,21 +394,21 @@ public final class ServiceCommands {
     /** Prints a warning that came with the answer to a change, unless it is empty. */
     public static void print(Invocation in, String warning) {
       if (!warning.isEmpty()) {
-        in.err().println("Warning: " + warning);
+        in.warn(List.of(warning));
       }
     }
 
-    /** Errors are ignored: the service is already stored, and managers of SwarmKit do not have this service. */
-    public static void print(Invocation in, Service service) {
-      if (!AdviceRule.concerns(service.getSpec())) {
-        return;
-      }
+    static List<String> ofOlderLeader(Invocation in, Service service) {
+      return AdviceRule.withOlderLeader(service.getSpec(), () -> ask(in, service));
+    }
+
+    /** Errors are ignored: the service is already stored, and managers of SwarmKit do not have this call. */
+    public static List<String> ask(Invocation in, Service service) {
       try {
-        in.waiting().withDeadlineAfter(SECONDS, TimeUnit.SECONDS)
-            .adviseOnService(AdviseOnServiceRequest.newBuilder().setServiceId(service.getId()).build()).getWarningsList()
-            .forEach(warning -> in.err().println("Warning: " + warning));
+        return in.waiting().withDeadlineAfter(SECONDS, TimeUnit.SECONDS)
+            .adviseOnService(AdviseOnServiceRequest.newBuilder().setServiceId(service.getId()).build()).getWarningsList();
       } catch (StatusRuntimeException unanswered) {
-        // The tasks will show the problem.
+        return List.of();
       }
     }
   }

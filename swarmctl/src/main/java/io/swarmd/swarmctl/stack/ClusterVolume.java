@@ -10,7 +10,7 @@ import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.project.Project;
 import io.swarmd.compose.project.Volume;
 import io.swarmd.model.service.Stack;
-import io.swarmd.swarmctl.command.ClosestWord;
+import io.swarmd.model.text.ClosestWord;
 import io.swarmd.swarmctl.text.Sizes;
 import java.util.ArrayList;
 import java.util.List;

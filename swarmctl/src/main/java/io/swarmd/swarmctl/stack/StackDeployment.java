@@ -44,6 +44,8 @@ import io.swarmd.compose.project.FileObject;
 import io.swarmd.compose.project.Network;
 import io.swarmd.compose.project.Project;
 import io.swarmd.compose.project.Storage;
+import io.swarmd.model.label.Label.Target;
+import io.swarmd.model.label.LabelWarnings;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.Schedule;
@@ -176,11 +178,12 @@ final class StackDeployment {
     project.configs().forEach((key, config) -> put(config, configData.get(key)));
     createVolumes(volumes);
     List<Service> deployed = wanted.values().stream().map(this::withIds).map(this::put).toList();
-    // Wrong labels of helpers are not refused, so only a warning says that a job never runs.
+    // Wrong labels of other programs are not rejected, so only a warning says that a job never runs. This asks after the last
+    // service is stored, because such a program may be a later service of the same stack.
     deployed.stream()
         .filter(service -> ExecJob.isEnabled(service.getSpec()) || Schedule.isOfHelper(service.getSpec().getAnnotations())
             || Scaling.isSet(service.getSpec().getAnnotations()))
-        .forEach(service -> ManagerWarnings.print(in, service));
+        .forEach(service -> in.warn(ManagerWarnings.ask(in, service)));
     deployed.forEach(service -> Progress.follow(in, service));
   }
 
@@ -312,6 +315,7 @@ final class StackDeployment {
       Network network = project.networks().get(key);
       if (!networks.containsKey(network.name())) {
         say("Creating network " + network.name());
+        in.warn(LabelWarnings.of(Target.NETWORK, network.labels()));
         networks.put(network.name(), in.control().createNetwork(CreateNetworkRequest.newBuilder().setSpec(spec(network)).build())
             .getNetwork().getId());
       }
@@ -342,6 +346,7 @@ final class StackDeployment {
         .map(volume -> volume.getSpec().getAnnotations().getName()).collect(Collectors.toSet());
     wanted.stream().filter(volume -> !present.contains(volume.getAnnotations().getName())).forEach(volume -> {
       say("Creating volume " + volume.getAnnotations().getName());
+      in.warn(LabelWarnings.of(Target.VOLUME, volume.getAnnotations().getLabelsMap()));
       in.control().createVolume(CreateVolumeRequest.newBuilder().setSpec(volume).build());
     });
   }
@@ -351,7 +356,9 @@ final class StackDeployment {
     if (object.external()) {
       return;
     }
-    if (project.secrets().containsValue(object)) {
+    boolean isSecret = project.secrets().containsValue(object);
+    in.warn(LabelWarnings.of(isSecret ? Target.SECRET : Target.CONFIG, object.labels()));
+    if (isSecret) {
       secrets.put(object.name(), put(secretSpec(object, data)));
     } else {
       configs.put(object.name(), put(configSpec(object, data)));
@@ -411,6 +418,7 @@ final class StackDeployment {
       CreateServiceResponse created = in.control().createService(
           CreateServiceRequest.newBuilder().setSpec(withLogin(spec)).setCountSource(countSource(spec)).build());
       ManagerWarnings.print(in, created.getCountWarning());
+      in.warn(created.hasAdvice() ? created.getAdvice().getWarningsList() : LabelWarnings.of(spec));
       return created.getService();
     }
     if (Scaling.isSet(stored.getSpec().getAnnotations())) {
@@ -422,6 +430,7 @@ final class StackDeployment {
         .setServiceVersion(stored.getMeta().getVersion()).setSpec(withLogin(kept(spec, stored.getSpec())))
         .setCountSource(countSource(spec)).build());
     ManagerWarnings.print(in, updated.getCountWarning());
+    in.warn(updated.hasAdvice() ? updated.getAdvice().getWarningsList() : LabelWarnings.of(spec));
     return updated.getService();
   }
 

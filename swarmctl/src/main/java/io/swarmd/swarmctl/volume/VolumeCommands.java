@@ -10,6 +10,7 @@ import io.swarmd.api.VolumeInfo;
 import io.swarmd.api.VolumeSecret;
 import io.swarmd.api.VolumeSpec;
 import io.swarmd.api.VolumeSpec.VolumeAvailability;
+import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.volume.ShownVolume;
 import io.swarmd.swarmctl.command.ArgumentRule;
@@ -159,7 +160,7 @@ public final class VolumeCommands {
       spec.setAvailability(availability(in));
     }
     spec.getAnnotationsBuilder().clearLabels()
-        .putAllLabels(LabelChanges.of(in, volume.getSpec().getAnnotations().getLabelsMap()));
+        .putAllLabels(LabelChanges.of(in, Target.VOLUME, volume.getSpec().getAnnotations().getLabelsMap()));
     if (spec.build().equals(volume.getSpec())) {
       throw new UsageException("no changes for volume " + in.argument());
     }

@@ -6,6 +6,7 @@ import io.swarmd.api.VolumeAccessMode;
 import io.swarmd.api.VolumeAccessMode.Scope;
 import io.swarmd.api.VolumeAccessMode.Sharing;
 import io.swarmd.api.VolumeSpec;
+import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.text.CommaSeparated;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
@@ -54,7 +55,7 @@ final class VolumeCreation {
     }
     VolumeSpec.Builder spec = VolumeSpec.newBuilder().setGroup(in.text(GROUP.name())).setAccessMode(access(in))
         .setAvailability(VolumeCommands.availability(in));
-    spec.getAnnotationsBuilder().setName(in.argument()).putAllLabels(NewLabels.of(in));
+    spec.getAnnotationsBuilder().setName(in.argument()).putAllLabels(NewLabels.of(in, Target.VOLUME));
     spec.getDriverBuilder().setName(in.text(DRIVER.name())).putAllOptions(pairs(OPTIONS, in.list(OPTIONS.name())));
     spec.getCapacityRangeBuilder().setRequiredBytes(bytes(in, LEAST)).setLimitBytes(bytes(in, MOST));
     pairs(SECRET, in.list(SECRET.name())).forEach((key, secret) -> spec.addSecretsBuilder().setKey(key).setSecret(secret));

@@ -6,6 +6,8 @@ _swarmctl() {
   if [ "${COMPREPLY[0]}" = :files ]; then
     compopt -o filenames 2> /dev/null
     COMPREPLY=($(compgen -f -- "${COMP_WORDS[COMP_CWORD]#=}"))
+  elif [[ ${COMPREPLY[0]} == *= ]]; then
+    compopt -o nospace 2> /dev/null
   fi
 }
 complete -F _swarmctl swarmctl

@@ -74,6 +74,7 @@ import io.swarmd.api.RemoveTaskRequest;
 import io.swarmd.api.RemoveTaskResponse;
 import io.swarmd.api.RemoveVolumeRequest;
 import io.swarmd.api.RemoveVolumeResponse;
+import io.swarmd.api.Service;
 import io.swarmd.api.UpdateClusterRequest;
 import io.swarmd.api.UpdateClusterResponse;
 import io.swarmd.api.UpdateConfigRequest;
@@ -100,6 +101,7 @@ import io.swarmd.controlapi.node.NodeRemoval;
 import io.swarmd.controlapi.node.Nodes;
 import io.swarmd.controlapi.service.ServiceCreation;
 import io.swarmd.controlapi.service.ServiceUpdate;
+import io.swarmd.controlapi.service.ServiceWarnings;
 import io.swarmd.controlapi.service.Services;
 import io.swarmd.controlapi.task.Tasks;
 import io.swarmd.controlapi.volume.ClusterVolumes;
@@ -108,7 +110,10 @@ import io.swarmd.loop.Environment;
 import io.swarmd.store.Store;
 import io.swarmd.store.group.ManagerGroup;
 import java.security.SecureRandom;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * The Control service. Each method checks its request and runs a rule in a transaction or on a snapshot. An interceptor has
@@ -117,6 +122,7 @@ import java.util.concurrent.Executor;
 public final class ControlService extends ControlGrpc.ControlImplBase {
 
   private final Calls calls;
+  private final ServiceWarnings warnings;
   private final Nodes nodes;
   private final NodeRemoval nodeRemoval;
   private final Services services = new Services();
@@ -137,9 +143,19 @@ public final class ControlService extends ControlGrpc.ControlImplBase {
     this(environment, store, managers, workers, ExternalAuthorities.unreachable());
   }
 
-  /** @param workers compute and send the responses, so that they do not block the store's loop */
+  /** Creates a service that warns only of labels. */
   public ControlService(Environment environment, Store store, ManagerGroup managers, Executor workers,
       ExternalAuthorities externals) {
+    this(environment, store, managers, workers, externals, _ -> CompletableFuture.completedFuture(List.of()));
+  }
+
+  /**
+   * @param workers compute and send the responses, so that they do not block the store's loop
+   * @param clusterAdvice finds the warnings for a stored service that depend on the cluster
+   */
+  public ControlService(Environment environment, Store store, ManagerGroup managers, Executor workers,
+      ExternalAuthorities externals, Function<Service, CompletableFuture<List<String>>> clusterAdvice) {
+    this.warnings = new ServiceWarnings(clusterAdvice);
     this.calls = new Calls(environment, store, managers, workers);
     this.nodes = new Nodes(managers);
     this.nodeRemoval = new NodeRemoval(environment, managers);
@@ -201,12 +217,14 @@ public final class ControlService extends ControlGrpc.ControlImplBase {
 
   @Override
   public void createService(CreateServiceRequest request, StreamObserver<CreateServiceResponse> observer) {
-    calls.writeWithSnapshot(observer, () -> serviceCreation.create(request));
+    calls.writeThen(observer, () -> serviceCreation.create(request), answer -> warnings
+        .of(answer.getService(), request.getCheckCluster()).thenApply(advice -> answer.toBuilder().setAdvice(advice).build()));
   }
 
   @Override
   public void updateService(UpdateServiceRequest request, StreamObserver<UpdateServiceResponse> observer) {
-    calls.writeWithSnapshot(observer, () -> serviceUpdate.update(request));
+    calls.writeThen(observer, () -> serviceUpdate.update(request), answer -> warnings
+        .of(answer.getService(), request.getCheckCluster()).thenApply(advice -> answer.toBuilder().setAdvice(advice).build()));
   }
 
   @Override

@@ -125,8 +125,9 @@ final class ManagerParts implements AutoCloseable {
 
   /** What both the remote port and the control socket serve. */
   List<BindableService> services() {
+    WaitingService waiting = new WaitingService(store, workers);
     return List.of(
-        new ControlService(lasting, store, group, workers, externals),
+        new ControlService(lasting, store, group, workers, externals, waiting::adviseOn),
         new AccessService(lasting, store, group, workers),
         watches,
         new LoginService(lasting, store, group, workers),
@@ -137,7 +138,7 @@ final class ManagerParts implements AutoCloseable {
         new LogsService(logBroker::get, workers),
         new LogBrokerService(logBroker::get, workers),
         new NetworksService(networks, workers),
-        new WaitingService(store, workers),
+        waiting,
         new CapacityService(store, workers),
         UsageServices.reports(usage),
         UsageServices.lists(usage),

@@ -16,6 +16,7 @@ import io.swarmd.api.v1.FindImageResponse;
 import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.ImageSource;
 import io.swarmd.api.v1.WaitForImage;
+import io.swarmd.model.service.ServiceOption;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -35,8 +36,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ImagePull {
 
-  /** On a service: its image never comes from another node. */
-  private static final String REGISTRY_ONLY = "swarmd.registry-only";
   private static final String NO_SPACE = "no space left on device";
   private static final Logger log = LoggerFactory.getLogger(ImagePull.class);
   private static final boolean OFFLINE_PREFERRED = "1".equals(System.getenv("DOCKER_SERVICE_PREFER_OFFLINE_IMAGE"));
@@ -66,7 +65,7 @@ final class ImagePull {
     this.logins = wanted.logins();
     this.taskId = wanted.task().getId();
     this.exchange = context.images()
-        .filter(any -> !"true".equals(wanted.task().getServiceAnnotations().getLabelsMap().get(REGISTRY_ONLY)));
+        .filter(any -> !ServiceOption.REGISTRY_ONLY.isOn(wanted.task().getServiceAnnotations()));
   }
 
   void onProgress(Consumer<String> listener) {

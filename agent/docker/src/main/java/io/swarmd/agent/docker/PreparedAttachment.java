@@ -5,6 +5,7 @@ import io.swarmd.agent.exec.TaskController;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.agent.network.Attachments;
 import io.swarmd.api.Task;
+import io.swarmd.model.label.KnownLabels;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +21,7 @@ import java.util.function.Supplier;
 public final class PreparedAttachment implements TaskController {
 
   /** The label by which the container of such a task is found. Its value is the container id in the task's spec. */
-  public static final String LABEL = "swarmd.attachment";
+  public static final String LABEL = KnownLabels.ATTACHMENT;
 
   /** A link to the namespace, among the task's files. */
   private static final String NAMESPACE = "namespace";

@@ -1,6 +1,8 @@
 package io.swarmd.model.container;
 
 import io.swarmd.api.Annotations;
+import io.swarmd.model.label.KnownLabels;
+import io.swarmd.model.label.Label;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.text.CommaSeparated;
 import java.util.Collections;
@@ -15,65 +17,59 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A container setting that a service label provides, such as {@code swarmd.shm-size=64m}. It is named like the Compose attribute,
- * with hyphens, and takes that attribute's value on one line.
+ * Parses a label of a service that configures its containers, such as {@code swarmd.shm-size=64m}. The label is named like the
+ * attribute of Compose files, with hyphens. Each setting has a row in {@link KnownLabels}.
  *
- * @param <T> what the value is read as
+ * @param <T> the type of the parsed value
  */
 public final class ContainerSetting<T> {
 
-  public static final ContainerSetting<Boolean> PRIVILEGED = flag("privileged").thatProcessesHave(_ -> true);
+  public static final ContainerSetting<Boolean> PRIVILEGED = flag("swarmd.privileged").thatProcessesHave(_ -> true);
   public static final ContainerSetting<List<GpuRequest>> GPUS =
-      new ContainerSetting<List<GpuRequest>>("gpus", 40, GpuRequest::parseAll).thatProcessesHave(_ -> true);
-  public static final ContainerSetting<List<HostDevice>> DEVICES = new ContainerSetting<List<HostDevice>>("devices", 0,
+      new ContainerSetting<List<GpuRequest>>("swarmd.gpus", 40, GpuRequest::parseAll).thatProcessesHave(_ -> true);
+  public static final ContainerSetting<List<HostDevice>> DEVICES = new ContainerSetting<List<HostDevice>>("swarmd.devices", 0,
       text -> CommaSeparated.parse(text).stream().map(HostDevice::parse).toList())
       .thatProcessesHave(devices -> devices.stream().allMatch(HostDevice::isSameInside));
-  public static final ContainerSetting<List<String>> DEVICE_CGROUP_RULES = new ContainerSetting<>("device-cgroup-rules", 0,
+  public static final ContainerSetting<List<String>> DEVICE_CGROUP_RULES = new ContainerSetting<>("swarmd.device-cgroup-rules", 0,
       text -> CommaSeparated.parse(text).stream().map(rule -> matching("[acb] ([0-9]+|\\*):([0-9]+|\\*) [rwm]{1,3}",
           "is no rule for devices: write c 1:3 mr").apply(rule.strip())).toList());
   public static final ContainerSetting<String> RUNTIME =
-      new ContainerSetting<>("runtime", 0, matching("[\\w./-]+", "is no name of a runtime: write runc"));
-  public static final ContainerSetting<Long> SHM_SIZE = new ContainerSetting<>("shm-size", 0, ContainerSetting::bytes);
-  public static final ContainerSetting<String> IPC = namespace("ipc", 0, "host", "private", "shareable", "none");
-  public static final ContainerSetting<String> PID = namespace("pid", 0, "host");
-  public static final ContainerSetting<String> USERNS_MODE = namespace("userns-mode", 0, "host");
-  public static final ContainerSetting<String> UTS = namespace("uts", 0, "host");
+      new ContainerSetting<>("swarmd.runtime", 0, matching("[\\w./-]+", "is no name of a runtime: write runc"));
+  public static final ContainerSetting<Long> SHM_SIZE = new ContainerSetting<>("swarmd.shm-size", 0, ContainerSetting::bytes);
+  public static final ContainerSetting<String> IPC = namespace("swarmd.ipc", 0, "host", "private", "shareable", "none");
+  public static final ContainerSetting<String> PID = namespace("swarmd.pid", 0, "host");
+  public static final ContainerSetting<String> USERNS_MODE = namespace("swarmd.userns-mode", 0, "host");
+  public static final ContainerSetting<String> UTS = namespace("swarmd.uts", 0, "host");
   /** For services without networks, whose containers could otherwise reach the outside. */
-  public static final ContainerSetting<String> NETWORK_MODE = namespace("network-mode", 0, "none");
-  public static final ContainerSetting<String> CGROUP = namespace("cgroup", 41, "host", "private");
+  public static final ContainerSetting<String> NETWORK_MODE = namespace("swarmd.network-mode", 0, "none");
+  public static final ContainerSetting<String> CGROUP = namespace("swarmd.cgroup", 41, "host", "private");
   public static final ContainerSetting<String> CGROUP_PARENT =
-      new ContainerSetting<>("cgroup-parent", 0, matching("\\S+", "is no control group: write it without spaces"));
+      new ContainerSetting<>("swarmd.cgroup-parent", 0, matching("\\S+", "is no control group: write it without spaces"));
   public static final ContainerSetting<String> DOMAINNAME =
-      new ContainerSetting<>("domainname", 0, matching("[\\w.-]+", "is no domain: write example.com"));
+      new ContainerSetting<>("swarmd.domainname", 0, matching("[\\w.-]+", "is no domain: write example.com"));
   public static final ContainerSetting<Map<String, String>> STORAGE_OPT =
-      new ContainerSetting<>("storage-opt", 0, text -> pairs(text, "size=20G"));
+      new ContainerSetting<>("swarmd.storage-opt", 0, text -> pairs(text, "size=20G"));
   public static final ContainerSetting<Map<String, String>> ANNOTATIONS =
-      new ContainerSetting<>("annotations", 43, text -> pairs(text, "com.example.team=blue"));
-  public static final ContainerSetting<List<BlockIoLimit>> BLKIO_CONFIG = new ContainerSetting<>("blkio-config", 0,
+      new ContainerSetting<>("swarmd.annotations", 43, text -> pairs(text, "com.example.team=blue"));
+  public static final ContainerSetting<List<BlockIoLimit>> BLKIO_CONFIG = new ContainerSetting<>("swarmd.blkio-config", 0,
       text -> CommaSeparated.parse(text).stream().map(BlockIoLimit::parse).toList());
-  public static final ContainerSetting<Boolean> OOM_KILL_DISABLE = flag("oom-kill-disable");
-  public static final ContainerSetting<String> CPUSET = new ContainerSetting<>("cpuset", 0,
+  public static final ContainerSetting<Boolean> OOM_KILL_DISABLE = flag("swarmd.oom-kill-disable");
+  public static final ContainerSetting<String> CPUSET = new ContainerSetting<>("swarmd.cpuset", 0,
       matching("[0-9]+(-[0-9]+)?(,[0-9]+(-[0-9]+)?)*", "names no processors: write 0-3 or 0,2"));
-  public static final ContainerSetting<Long> CPU_SHARES = number("cpu-shares");
-  public static final ContainerSetting<Long> CPU_PERIOD = number("cpu-period");
-  public static final ContainerSetting<Long> CPU_QUOTA = number("cpu-quota");
-  public static final ContainerSetting<Long> CPU_RT_PERIOD = number("cpu-rt-period");
-  public static final ContainerSetting<Long> CPU_RT_RUNTIME = number("cpu-rt-runtime");
-  public static final ContainerSetting<Long> CPU_COUNT = number("cpu-count");
-  public static final ContainerSetting<Long> CPU_PERCENT = number("cpu-percent");
+  public static final ContainerSetting<Long> CPU_SHARES = number("swarmd.cpu-shares");
+  public static final ContainerSetting<Long> CPU_PERIOD = number("swarmd.cpu-period");
+  public static final ContainerSetting<Long> CPU_QUOTA = number("swarmd.cpu-quota");
+  public static final ContainerSetting<Long> CPU_RT_PERIOD = number("swarmd.cpu-rt-period");
+  public static final ContainerSetting<Long> CPU_RT_RUNTIME = number("swarmd.cpu-rt-runtime");
+  public static final ContainerSetting<Long> CPU_COUNT = number("swarmd.cpu-count");
+  public static final ContainerSetting<Long> CPU_PERCENT = number("swarmd.cpu-percent");
   /** {@code z} for mounts that containers share, {@code Z} for those of one. */
   public static final ContainerSetting<MountChoice> SELINUX =
-      new ContainerSetting<>("selinux", 0, text -> MountChoice.parse(text, List.of("z", "Z"), Optional.empty()));
+      new ContainerSetting<>("swarmd.selinux", 0, text -> MountChoice.parse(text, List.of("z", "Z"), Optional.empty()));
   /** Nodes make folders that are to be mounted and that they lack. */
-  public static final ContainerSetting<MountChoice> CREATE_HOST_PATH = new ContainerSetting<MountChoice>("create-host-path", 0,
-      text -> MountChoice.parse(text, List.of("true", "false"), Optional.of("true")))
+  public static final ContainerSetting<MountChoice> CREATE_HOST_PATH = new ContainerSetting<MountChoice>(
+      "swarmd.create-host-path", 0, text -> MountChoice.parse(text, List.of("true", "false"), Optional.of("true")))
       .thatProcessesHave(_ -> true);
-
-  /** What a node may lack comes first: messages name the first. */
-  private static final List<ContainerSetting<?>> ALL = List.of(GPUS, DEVICES, PRIVILEGED, RUNTIME, DEVICE_CGROUP_RULES, SHM_SIZE,
-      IPC, PID, USERNS_MODE, UTS, NETWORK_MODE, CGROUP, CGROUP_PARENT, DOMAINNAME, STORAGE_OPT, ANNOTATIONS, BLKIO_CONFIG,
-      OOM_KILL_DISABLE, CPUSET, CPU_SHARES, CPU_PERIOD, CPU_QUOTA, CPU_RT_PERIOD, CPU_RT_RUNTIME, CPU_COUNT, CPU_PERCENT, SELINUX,
-      CREATE_HOST_PATH);
 
   private final String label;
   private final int api;
@@ -84,8 +80,8 @@ public final class ContainerSetting<T> {
    * @param api the minor version of Docker's API that has it; older Engines ignore it
    * @param reader throws {@link IllegalArgumentException}, which says what to write
    */
-  private ContainerSetting(String attribute, int api, Function<String, T> reader) {
-    this("swarmd." + attribute, api, reader, _ -> false);
+  private ContainerSetting(String label, int api, Function<String, T> reader) {
+    this(label, api, reader, _ -> false);
   }
 
   private ContainerSetting(String label, int api, Function<String, T> reader, Predicate<T> ofProcesses) {
@@ -100,25 +96,23 @@ public final class ContainerSetting<T> {
   }
 
   public static List<ContainerSetting<?>> all() {
-    return ALL;
+    return KnownLabels.all().stream().<ContainerSetting<?>>flatMap(label -> label.setting().stream()).toList();
   }
 
-  /** Those that a service has. */
+  /** Returns the settings that a service has. */
   public static List<ContainerSetting<?>> of(Annotations service) {
-    return service.getLabelsCount() == 0 ? List.of() : ALL.stream().filter(setting -> setting.in(service).isPresent()).toList();
+    return !Label.anyIn(service.getLabelsMap()) ? List.of()
+        : all().stream().filter(setting -> setting.in(service).isPresent()).toList();
   }
 
-  /** What is wrong with the labels of a service, in words for its user. */
+  /** Returns the first problem with the settings of a service, as a message for users. */
   public static Optional<String> validate(Annotations service) {
-    return ALL.stream().flatMap(setting -> setting.validate(service.getLabelsOrDefault(setting.label, "")).stream()
-        .map(fault -> "label " + setting.label + ": " + fault)).findFirst();
+    return !Label.anyIn(service.getLabelsMap()) ? Optional.empty()
+        : all().stream().flatMap(setting -> setting.problemIn(service).stream()).findFirst();
   }
 
-  /** Whether containers of both would run alike. A container that runs has its folders, however they were made. */
-  public static boolean same(Annotations one, Annotations other) {
-    return one.getLabelsMap().equals(other.getLabelsMap()) || ALL.stream().allMatch(setting -> setting == CREATE_HOST_PATH
-        || one.getLabelsOrDefault(setting.label, "").equals(other.getLabelsOrDefault(setting.label, ""))
-        || setting.in(one).equals(setting.in(other)));
+  public Optional<String> problemIn(Annotations service) {
+    return validate(service.getLabelsOrDefault(label, "")).map(problem -> "label " + label + ": " + problem);
   }
 
   /** The label's name. */
@@ -130,7 +124,7 @@ public final class ContainerSetting<T> {
     return api;
   }
 
-  /** The value for a service; empty when its label is missing, wrong, or only says what is usual. */
+  /** Returns the value for a service; empty if its label is missing, invalid or false. */
   public Optional<T> in(Annotations service) {
     try {
       return read(service.getLabelsOrDefault(label, "")).filter(value -> !value.equals(false));
@@ -139,7 +133,7 @@ public final class ContainerSetting<T> {
     }
   }
 
-  /** What is wrong with a value, which the text begins with. */
+  /** Returns the problem with a value. The message begins with that value. */
   public Optional<String> validate(String value) {
     try {
       read(value);
@@ -153,7 +147,7 @@ public final class ContainerSetting<T> {
     return value.isBlank() ? Optional.empty() : Optional.of(reader.apply(value.strip()));
   }
 
-  /** Whether a task without a container has what the service asks for, as it sees the machine itself. */
+  /** Whether a plain process meets this setting anyway, because it runs directly on the machine. */
   public boolean isOfProcesses(Annotations service) {
     return in(service).filter(ofProcesses).isPresent();
   }
@@ -163,8 +157,8 @@ public final class ContainerSetting<T> {
     return label;
   }
 
-  private static ContainerSetting<Boolean> flag(String attribute) {
-    return new ContainerSetting<>(attribute, 0, text -> {
+  private static ContainerSetting<Boolean> flag(String label) {
+    return new ContainerSetting<>(label, 0, text -> {
       if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
         throw wrong(text, "is neither true nor false");
       }
@@ -172,9 +166,9 @@ public final class ContainerSetting<T> {
     });
   }
 
-  /** A namespace of the kernel. That of another container cannot be had. */
-  private static ContainerSetting<String> namespace(String attribute, int api, String... modes) {
-    return new ContainerSetting<String>(attribute, api, text -> {
+  /** A namespace of the kernel. Tasks cannot share that of another container. */
+  private static ContainerSetting<String> namespace(String label, int api, String... modes) {
+    return new ContainerSetting<String>(label, api, text -> {
       if (text.startsWith("service:") || text.startsWith("container:")) {
         throw wrong(text, "is impossible on a cluster: that container may run on another node");
       }
@@ -185,8 +179,8 @@ public final class ContainerSetting<T> {
     }).thatProcessesHave("host"::equals);
   }
 
-  private static ContainerSetting<Long> number(String attribute) {
-    return new ContainerSetting<>(attribute, 0, text ->
+  private static ContainerSetting<Long> number(String label) {
+    return new ContainerSetting<>(label, 0, text ->
         Long.parseLong(matching("-?[0-9]{1,18}", "is no whole number").apply(text)));
   }
 
@@ -216,11 +210,11 @@ public final class ContainerSetting<T> {
     return Collections.unmodifiableMap(pairs);
   }
 
-  static IllegalArgumentException wrong(String value, String fault) {
-    return new IllegalArgumentException("\"" + value + "\" " + fault);
+  static IllegalArgumentException wrong(String value, String problem) {
+    return new IllegalArgumentException("\"" + value + "\" " + problem);
   }
 
-  /** What is said of single mounts by their targets, or of all folders that are mounted. */
+  /** A value for single mounts, by their targets, or for all bind mounts. */
   public record MountChoice(Map<String, String> byTarget) {
 
     private static final String ALL_MOUNTS = "";

@@ -26,9 +26,9 @@ public record NodeDevices(Optional<List<String>> files, Optional<List<String>> c
 
   public static final NodeDevices UNKNOWN = new NodeDevices(Optional.empty(), Optional.empty(), false, List.of());
 
-  private static final String FILES = "swarmd.devices.files";
-  private static final String CDI = "swarmd.devices.cdi";
-  private static final String GPUS = "swarmd.devices.gpus";
+  public static final String FILES = "swarmd.devices.files";
+  public static final String CDI = "swarmd.devices.cdi";
+  public static final String GPUS = "swarmd.devices.gpus";
   private static final String OFF = "off";
   private static final String DEV = "/dev/";
   private static final String ANY = "*";

@@ -1,14 +1,12 @@
 package io.swarmd.model.drift;
 
-import io.swarmd.api.Annotations;
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.constraint.ServiceConstraints;
-import io.swarmd.model.container.ContainerSetting;
-import io.swarmd.model.port.HostAddresses;
+import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
@@ -57,8 +55,7 @@ public final class TaskDrift {
     if (hasOtherEndpoint(task)) {
       return true;
     }
-    if (!hasRequestedAddresses(task)
-        || !ContainerSetting.same(service.getSpec().getAnnotations(), task.getServiceAnnotations())) {
+    if (KnownLabels.replaceTask(service.getSpec(), task.getServiceAnnotations())) {
       return true;
     }
     TaskSpec asks = asked();
@@ -72,15 +69,6 @@ public final class TaskDrift {
   private boolean hasOtherEndpoint(Task task) {
     return task.hasEndpoint()
         && !NormalForm.of(task.getEndpoint().getSpec()).equals(NormalForm.of(service.getSpec().getEndpoint()));
-  }
-
-  /** Whether its published ports have the addresses that a label requests. */
-  private boolean hasRequestedAddresses(Task task) {
-    Annotations now = service.getSpec().getAnnotations();
-    Annotations then = task.getServiceAnnotations();
-    return now.getLabelsOrDefault(HostAddresses.LABEL, "").equals(then.getLabelsOrDefault(HostAddresses.LABEL, ""))
-        || service.getSpec().getEndpoint().getPortsList().stream()
-            .allMatch(port -> HostAddresses.of(now, port).equals(HostAddresses.of(then, port)));
   }
 
   private TaskSpec asked() {

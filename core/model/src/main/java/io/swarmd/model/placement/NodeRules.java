@@ -13,11 +13,11 @@ import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.model.engine.EngineApi;
 import io.swarmd.model.engine.EngineNeed;
 import io.swarmd.model.engine.NewerOption;
+import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.platform.PlatformMatch;
 import io.swarmd.model.port.HostAddresses;
-import io.swarmd.model.release.NewLabel;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.sticky.Sticky;
@@ -84,7 +84,7 @@ public enum NodeRules {
       case VOLUME_COPIES -> when(Sticky.of(labels) == Sticky.MOVE,
           () -> NodeRule.of("swarmd for " + Sticky.LABEL + "=move", "no swarmd that copies volumes", Sticky::copies));
       // An older release would ignore the label.
-      case RELEASE -> NewLabel.forNodes(labels).map(label -> NodeRule.of("a newer swarmd for label " + label.name(),
+      case RELEASE -> KnownLabels.neededByNodes(labels).map(label -> NodeRule.of("a newer swarmd for label " + label.name(),
           "swarmd too old", node -> !label.since().isUnknownTo(node.getDescription())));
       case SETTINGS -> NodeRequirement.of(labels).map(need -> NodeRule.byCause(need.text(),
           "labels of the service not satisfied", node -> need.missingOn(node.getDescription()).orElse("")));

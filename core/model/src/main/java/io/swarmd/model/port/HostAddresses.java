@@ -71,7 +71,12 @@ public final class HostAddresses {
     return service.containsLabels(LABEL) && ports.stream().anyMatch(port -> !of(service, port).isEmpty());
   }
 
-  /** What is wrong with the label of a service, in words for its user. */
+  /** Whether the ports of a spec answer on the same addresses as with these earlier annotations. */
+  public static boolean same(ServiceSpec spec, Annotations earlier) {
+    return spec.getEndpoint().getPortsList().stream().allMatch(port -> of(spec.getAnnotations(), port).equals(of(earlier, port)));
+  }
+
+  /** Returns why the label of a service is invalid, as a message for users. */
   public static Optional<String> validate(ServiceSpec spec) {
     return !spec.getAnnotations().containsLabels(LABEL) ? Optional.empty()
         : texts(spec.getAnnotations()).flatMap(text -> validate(text, spec.getEndpoint().getPortsList()).stream()).findFirst()

@@ -15,6 +15,8 @@ import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.TeamQuota;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.image.RegistryLogin;
+import io.swarmd.model.label.KnownLabels;
+import io.swarmd.model.label.Label;
 import io.swarmd.model.network.NetworkTraits;
 import java.util.Collection;
 import java.util.List;
@@ -82,13 +84,13 @@ public record Need(Release release, String what) {
   /** What the labels of a new spec ask for. Those of the previous spec are not new either, so a rollback is always possible. */
   public static Optional<Need> ofLabels(Service before, ServiceSpec spec) {
     Annotations asked = spec.getAnnotations();
-    return NewLabel.forManagers(asked)
+    return KnownLabels.in(asked).filter(label -> label.neededBy() != Label.NeededBy.NOBODY)
         .filter(label -> differs(label, before.getSpec().getAnnotations(), asked)
             && differs(label, before.getPreviousSpec().getAnnotations(), asked))
         .findFirst().map(label -> new Need(label.since(), "label " + label.name() + " of service " + asked.getName()));
   }
 
-  private static boolean differs(NewLabel label, Annotations before, Annotations asked) {
+  private static boolean differs(Label label, Annotations before, Annotations asked) {
     return !asked.getLabelsOrThrow(label.name()).equals(before.getLabelsMap().get(label.name()));
   }
 

@@ -24,7 +24,7 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
   /** All our labels. */
   public static final List<String> LABELS = List.of(ScalingTarget.Kind.CPU.label(), ScalingTarget.Kind.MEMORY.label(), MIN, MAX);
 
-  private static final String PREFIX = "swarmd.scale";
+  public static final String PREFIX = "swarmd.scale";
   private static final String HELPER = "swarm.autoscaler";
   private static final String HELPER_MIN = "swarm.autoscaler.minimum";
   private static final String HELPER_MAX = "swarm.autoscaler.maximum";
@@ -62,7 +62,7 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
     }
   }
 
-  /** What is wrong with our labels of a service, in words for its user. */
+  /** Returns why our labels of a service are invalid, as a message for users. */
   public static Optional<String> validate(ServiceSpec spec) {
     return spec.getAnnotations().getLabelsMap().keySet().stream()
         .filter(label -> (label + ".").startsWith(PREFIX + ".") && !LABELS.contains(label)).sorted().findFirst()

@@ -105,12 +105,8 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
         late.compareTo(LEAST_LATE) < 0 ? LEAST_LATE : late, OptionalLong.empty(), false);
   }
 
-  /** What is wrong with our labels of a service, in words for its user. */
+  /** Returns why our labels of a service are invalid, as a message for users. */
   public static Optional<String> validate(Annotations service) {
-    String stopped = ServiceOption.STOPPED.value(service).orElse("true");
-    if (!List.of("true", "false").contains(stopped.toLowerCase(Locale.ROOT))) {
-      return Optional.of("label " + ServiceOption.STOPPED.label() + ": '" + stopped + "' is neither true nor false");
-    }
     List<String> others = List.of(ZONE, OVERLAP, LATE);
     Optional<String> alone = others.stream().filter(label -> !isOurs(service) && service.containsLabels(label)).findFirst();
     if (alone.isPresent()) {

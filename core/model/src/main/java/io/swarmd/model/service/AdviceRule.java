@@ -5,21 +5,32 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.model.engine.EngineNeed;
+import io.swarmd.model.label.KnownLabels;
+import io.swarmd.model.label.Label;
+import io.swarmd.model.label.LabelWarnings;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.ExecJob;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** Decides for which services clients ask the managers for advice after storing them. */
+/** Decides which services get advice. Advice reads all nodes, so plain services get none. */
 public final class AdviceRule {
 
-  /** A label for a helper that managers take the place of. */
+  /** The label of swarm-cronjob, whose work managers do themselves. */
   private static final String SWARM_CRONJOB = "swarm.cronjob.enable";
 
-  /** Labels by which a new version waits for its promotion. */
-  private static final List<String> ROLLOUT_LABELS = List.of("swarmd.canary", "swarmd.update");
-
   private AdviceRule() {}
+
+  /**
+   * Returns the warnings for a service whose leader is of an earlier release, and so sent none with its response.
+   *
+   * @param ask calls {@code AdviseOnService}
+   */
+  public static List<String> withOlderLeader(ServiceSpec spec, Supplier<List<String>> ask) {
+    return Stream.concat(LabelWarnings.of(spec).stream(), concerns(spec) ? ask.get().stream() : Stream.empty()).toList();
+  }
 
   /** Whether the service uses features that nodes may lack or not understand. */
   public static boolean concerns(ServiceSpec spec) {
@@ -28,9 +39,9 @@ public final class AdviceRule {
         + task.getPlacement().getPreferencesCount() + task.getPlacement().getConstraintsCount() > 0
         || task.getContainer().getMountsList().stream().anyMatch(mount -> mount.getType() == Mount.Type.CLUSTER)
         || spec.getAnnotations().containsLabels(SWARM_CRONJOB) || EngineNeed.of(task).isPresent()
-        || ExecJob.isEnabled(spec) || Scaling.isSet(spec.getAnnotations())
+        || ExecJob.isEnabled(spec) || Scaling.isOfHelper(spec.getAnnotations())
         || NodeRequirement.of(spec.getAnnotations()).isPresent()
-        || ROLLOUT_LABELS.stream().anyMatch(spec.getAnnotations()::containsLabels)
+        || Label.anyIn(spec.getAnnotations().getLabelsMap()) && KnownLabels.in(spec.getAnnotations()).anyMatch(Label::isAdvised)
         || Available.asksForAny(Available.reservedBy(task));
   }
 }

@@ -1,7 +1,8 @@
 package io.swarmd.model.service;
 
 import io.swarmd.api.ServiceSpec;
-import java.util.List;
+import io.swarmd.model.label.KnownLabels;
+import io.swarmd.model.label.Label;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -11,18 +12,13 @@ import java.util.TreeMap;
  */
 public final class UnversionedLabels {
 
-  /** Each with the labels below it, such as {@code swarmd.scale.max}. */
-  private static final List<String> NAMES = List.of("swarmd.stopped", "swarmd.scale", "swarmd.canary", "swarmd.promote",
-      "swarmd.update", "swarmd.keep-old", "swarmd.sticky");
-
   private UnversionedLabels() {}
 
   public static boolean isOne(String label) {
-    return NAMES.stream().anyMatch(name ->
-        label.startsWith(name) && (label.length() == name.length() || label.charAt(name.length()) == '.'));
+    return label.startsWith(Label.PREFIX) && KnownLabels.ofServices(label).filter(known -> !known.isVersioned()).isPresent();
   }
 
-  /** Returns the spec with the steering labels of another one in place of its own. */
+  /** Returns the spec with the unversioned labels of another one in place of its own. */
   public static ServiceSpec as(ServiceSpec other, ServiceSpec spec) {
     Map<String, String> wanted = of(other);
     Map<String, String> own = of(spec);

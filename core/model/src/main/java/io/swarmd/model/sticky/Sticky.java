@@ -114,7 +114,7 @@ public enum Sticky {
       return Optional.of("with the order start-first two tasks would write the same data; update and roll back stop-first");
     }
     if (labels.getLabelsOrDefault(RolloutPolicy.UPDATE, "").strip().equalsIgnoreCase(RolloutPolicy.BLUE_GREEN)) {
-      return Optional.of("with swarmd.update=blue-green two tasks would write the same data");
+      return Optional.of("with " + RolloutPolicy.UPDATE + "=blue-green two tasks would write the same data");
     }
     return ServiceOption.REBALANCE.isOn(spec)
         ? Optional.of(ServiceOption.REBALANCE.label() + " would take tasks away from their data") : Optional.empty();

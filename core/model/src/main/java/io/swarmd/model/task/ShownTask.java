@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 public final class ShownTask {
 
   /** The task outlives its node, so it stores the node's name; it is small enough to do so on every manager. */
-  private static final String REMOVED_NODE = "swarmd.removed-node";
+  public static final String REMOVED_NODE = "swarmd.removed-node";
   /** What nodes say as long as they have nothing else to say. */
   private static final String PREPARING = "preparing";
   /** The default time that a task may take to stop. */

@@ -4,16 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import io.swarmd.model.container.ContainerSetting;
-import io.swarmd.model.image.RegistryLogin;
-import io.swarmd.model.service.ServiceOption;
+import io.swarmd.model.label.KnownLabels;
+import io.swarmd.model.label.Label;
 import io.swarmd.testtools.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -45,18 +43,9 @@ class MemberFieldsTest {
   }
 
   @Test
-  void everyLabelOfServicesHasAClass() throws IOException {
-    List<String> labels = new ArrayList<>();
-    ContainerSetting.all().forEach(setting -> labels.add(setting.label()));
-    Stream.of(ServiceOption.values()).forEach(option -> labels.add(option.label()));
-    rows("reference/labels.md").forEach(cells -> labels.addAll(quoted(cells.getFirst())));
-    // The page also has the label of nodes, and the other one is for secrets.
-    labels.removeIf(label -> !label.startsWith("swarmd.") || label.equals("swarmd.relay"));
-    labels.add(RegistryLogin.LABEL);
-
-    assertThat(classedLabels().stream().map(line -> line.split(" ")[0]))
-        .as("class a new label in MemberLabels and in docs/reference/teams/03-fields.md")
-        .containsExactlyInAnyOrderElementsOf(Set.copyOf(labels));
+  void everyCheckedLabelHasARule() {
+    assertThat(KnownLabels.all().stream().filter(label -> label.members() == Label.MemberAccess.CHECKED).map(Label::name))
+        .containsExactlyInAnyOrderElementsOf(MemberLabels.CHECKED.keySet());
   }
 
   @Test
@@ -81,9 +70,7 @@ class MemberFieldsTest {
 
   private static List<String> classedLabels() {
     List<String> lines = new ArrayList<>();
-    MemberLabels.FREE.forEach(label -> lines.add(label + " free"));
     MemberLabels.CHECKED.keySet().forEach(label -> lines.add(label + " checked"));
-    MemberLabels.FORBIDDEN.forEach(label -> lines.add(label + " forbidden"));
     return lines;
   }
 

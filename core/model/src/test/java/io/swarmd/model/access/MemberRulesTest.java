@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Specs are in protobuf's text format. What the team may not do stands behind them, or nothing if it may. */
 class MemberRulesTest {
 
-  private static final Policy POLICY = new Policy(parse(AccessPolicy.newBuilder(), """
+  static final Policy POLICY = new Policy(parse(AccessPolicy.newBuilder(), """
       teams { name: 'shop' stacks: ['shop', 'shop-test'] ports { first: 8000 last: 8099 } quota { memory_bytes: 1000 }
         allow { mounts: ['/srv/shop', '/var/run/docker.sock'] networks: 'public' secrets: 'tls' configs: 'ca'
           volumes: ['media', 'group:fast'] capabilities: 'net_admin' sysctls: 'net.core.somaxconn'
@@ -43,7 +43,7 @@ class MemberRulesTest {
       teams { name: 'pay' stacks: ['pay', 'shop-test_x'] allow { networks: 'shop_api' secrets: ['bank', 'shop_key'] } }
       """).build());
 
-  private static final ReferredObjects OBJECTS = new ReferredObjects() {
+  static final ReferredObjects OBJECTS = new ReferredObjects() {
     private final Map<String, String> networks = Map.of("front", "annotations { name: 'shop_front' }",
         "api", "annotations { name: 'shop_api' }", "public", "annotations { name: 'Public' }",
         "lan", "annotations { name: 'shop_lan' } driver_config { name: 'macvlan' }",

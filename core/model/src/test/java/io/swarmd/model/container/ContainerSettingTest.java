@@ -3,6 +3,8 @@ package io.swarmd.model.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.Annotations;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.label.KnownLabels;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,12 +85,16 @@ class ContainerSettingTest {
   @Tag("compose-files-22")
   void onlyLabelsThatContainersNoticeMakeADifference() {
     Annotations small = service("shm-size", "64m");
-    assertThat(ContainerSetting.same(small, service("shm-size", "65m"))).isFalse();
-    assertThat(ContainerSetting.same(small, Annotations.getDefaultInstance())).isFalse();
-    assertThat(ContainerSetting.same(small, service("shm-size", "65536k"))).as("in other words").isTrue();
-    assertThat(ContainerSetting.same(small, small.toBuilder().putLabels("swarmd.avoid", "spot").putLabels("a", "b").build()))
+    assertThat(same(small, service("shm-size", "65m"))).isFalse();
+    assertThat(same(small, Annotations.getDefaultInstance())).isFalse();
+    assertThat(same(small, service("shm-size", "65536k"))).as("in other words").isTrue();
+    assertThat(same(small, small.toBuilder().putLabels("swarmd.avoid", "spot").putLabels("a", "b").build()))
         .isTrue();
-    assertThat(ContainerSetting.same(small, small.toBuilder().putLabels("swarmd.create-host-path", "true").build()))
+    assertThat(same(small, small.toBuilder().putLabels("swarmd.create-host-path", "true").build()))
         .as("a running container has its folders").isTrue();
+  }
+
+  private static boolean same(Annotations one, Annotations other) {
+    return !KnownLabels.replaceTask(ServiceSpec.newBuilder().setAnnotations(one).build(), other);
   }
 }

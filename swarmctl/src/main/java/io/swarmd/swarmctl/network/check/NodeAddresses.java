@@ -4,6 +4,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.v1.TunnelReport;
+import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.node.NodeSite;
@@ -65,7 +66,7 @@ record NodeAddresses(String name, Node node) {
 
   /** Whether it was chosen to forward them. Without any such node, managers do. */
   boolean isRelay() {
-    return node.getSpec().getAnnotations().getLabelsOrDefault("swarmd.relay", "").equalsIgnoreCase("true");
+    return node.getSpec().getAnnotations().getLabelsOrDefault(KnownLabels.RELAY, "").equalsIgnoreCase("true");
   }
 
   boolean isManager() {

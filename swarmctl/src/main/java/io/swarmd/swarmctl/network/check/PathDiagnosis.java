@@ -4,6 +4,8 @@ import io.swarmd.api.v1.CheckedWay;
 import io.swarmd.api.v1.CheckedWay.State;
 import io.swarmd.api.v1.WayFault;
 import io.swarmd.api.v1.WayFault.Kind;
+import io.swarmd.model.label.KnownLabels;
+import io.swarmd.model.node.NetworkLabels;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -130,8 +132,8 @@ record PathDiagnosis(Map<String, NodeAddresses> nodes, boolean tunnelled, int da
     if (sameSite && !tunnelled) {
       return new Cause(Kind.PORT_CLOSED, "open UDP port " + dataPort
           + (pair.nodes().anyMatch(NodeAddresses::isDockerEngine) ? ", and for Docker Engines port 7946 (TCP and UDP)," : "")
-          + " in the firewalls there. If it is open, others may not reach the address in the label swarmd.network.address: "
-          + "choose another one with --data-path-addr");
+          + " in the firewalls there. If it is open, others may not reach the address in the label "
+          + NetworkLabels.ADDRESS + ": choose another one with --data-path-addr");
     }
     Optional<NodeAddresses> without = pair.nodes().filter(node -> node.missingTunnel().isPresent()).findFirst();
     if (without.isPresent()) {
@@ -143,7 +145,8 @@ record PathDiagnosis(Map<String, NodeAddresses> nodes, boolean tunnelled, int da
     }
     List<NodeAddresses> relays = relays();
     return relays.isEmpty()
-        ? new Cause(Kind.NAT, "they are behind different routers. Label a node that both reach with swarmd.relay=true, or have "
+        ? new Cause(Kind.NAT, "they are behind different routers. Label a node that both reach with "
+            + KnownLabels.RELAY + "=true, or have "
             + "one router forward a port, which the swarmd behind it is told with --tunnel-addr HOST:PORT")
         : new Cause(Kind.PORT_CLOSED, "they are behind different routers, and others forward their packets. Open UDP port "
             + tunnelPorts(relays.stream()) + " in the firewalls of "

@@ -87,25 +87,33 @@ public final class Calls {
   /** Like {@link #write}, for rules that need a full snapshot first. */
   public <R> void writeWithSnapshot(
       StreamObserver<R> observer, Supplier<Function<StoreView, Function<Transaction, R>>> prepare) {
-    writeAsync(observer, () -> {
-      Function<StoreView, Function<Transaction, R>> rule = prepare.get();
-      return snapshot -> CompletableFuture.completedFuture(rule.apply(snapshot));
-    });
+    answer(observer, () -> committed(immediate(prepare.get())));
+  }
+
+  /** Like {@link #writeWithSnapshot}. After the commit, a worker runs {@code finish}, which adds to the response. */
+  public <R> void writeThen(StreamObserver<R> observer, Supplier<Function<StoreView, Function<Transaction, R>>> prepare,
+      Function<R, CompletableFuture<R>> finish) {
+    answer(observer, () -> committed(immediate(prepare.get())).thenComposeAsync(finish, workers));
+  }
+
+  private static <T> Function<StoreView, CompletableFuture<T>> immediate(Function<StoreView, T> rule) {
+    return rule.andThen(CompletableFuture::completedFuture);
   }
 
   /** Like {@link #writeWithSnapshot}, for rules that must ask other services first. They have to set their own timeouts. */
   public <R> void writeAsync(
       StreamObserver<R> observer, Supplier<Function<StoreView, CompletableFuture<Function<Transaction, R>>>> prepare) {
-    answer(observer, () -> {
-      Function<StoreView, CompletableFuture<Function<Transaction, R>>> rule = prepare.get();
-      Optional<Long> term = store.leading();
-      if (term.isPresent()) {
-        return decided(rule).exceptionallyCompose(failure -> confirmed(failure, term));
-      }
-      // A newly elected leader that is not ready yet also gets calls, and may not know all objects.
-      return written(transaction -> {
-        throw new StoreException(StoreException.Reason.NOT_LEADER);
-      });
+    answer(observer, () -> committed(prepare.get()));
+  }
+
+  private <R> CompletableFuture<R> committed(Function<StoreView, CompletableFuture<Function<Transaction, R>>> rule) {
+    Optional<Long> term = store.leading();
+    if (term.isPresent()) {
+      return decided(rule).exceptionallyCompose(failure -> confirmed(failure, term));
+    }
+    // A newly elected leader that is not ready yet also gets calls, and may not know all objects.
+    return written(transaction -> {
+      throw new StoreException(StoreException.Reason.NOT_LEADER);
     });
   }
 

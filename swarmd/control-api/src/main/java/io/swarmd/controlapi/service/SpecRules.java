@@ -21,18 +21,11 @@ import io.swarmd.controlapi.network.Ingress;
 import io.swarmd.model.constraint.Constraint;
 import io.swarmd.model.constraint.InvalidConstraintException;
 import io.swarmd.model.constraint.KnownKeys;
-import io.swarmd.model.container.ContainerSetting;
-import io.swarmd.model.placement.NodeRanking;
-import io.swarmd.model.port.HostAddresses;
+import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.port.PortConflict;
 import io.swarmd.model.resource.Amounts;
-import io.swarmd.model.rollout.RolloutPolicy;
-import io.swarmd.model.scaling.Scaling;
-import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
-import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.startorder.StartOrder;
-import io.swarmd.model.sticky.Sticky;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.List;
@@ -49,21 +42,10 @@ final class SpecRules {
     checkTask(spec.getTask(), spec.getAnnotations());
     ModeRules.check(spec);
     EndpointRules.check(spec.getEndpoint());
-    HostAddresses.validate(spec).or(() -> StartOrder.validate(spec.getAnnotations()))
-        .or(() -> ContainerSetting.validate(spec.getAnnotations())).or(() -> Schedule.validate(spec.getAnnotations())).ifPresent(fault -> {
-          throw Refusal.invalidArgument(fault);
-        });
-    Sticky.validate(spec).ifPresent(fault -> {
-      throw Refusal.invalidArgument(fault);
+    KnownLabels.validate(spec).ifPresent(problem -> {
+      throw Refusal.invalidArgument(problem);
     });
     KnownValues.check(spec);
-    Scaling.validate(spec).ifPresent(fault -> {
-      throw Refusal.invalidArgument(fault);
-    });
-    checkAvoided(spec.getAnnotations());
-    RolloutPolicy.validate(spec).ifPresent(fault -> {
-      throw Refusal.invalidArgument(fault);
-    });
   }
 
   /** Refuses a service that would wait for itself. Uses only indexes. */
@@ -73,13 +55,6 @@ final class SpecRules {
           throw Refusal.invalidArgument("label " + StartOrder.LABEL + ": these services would wait for each other: "
               + String.join(" -> ", circle));
         });
-  }
-
-  private static void checkAvoided(Annotations service) {
-    ServiceOption.AVOID.value(service).filter(value -> NodeRanking.Avoided.parse(value).isEmpty()).ifPresent(value -> {
-      throw Refusal.invalidArgument("label " + ServiceOption.AVOID.label() + ": '" + value
-          + "' names no label of nodes, write LABEL or LABEL=VALUE");
-    });
   }
 
   /** Accepts constraints that were stored before, so that their service can still be updated. */

@@ -107,11 +107,12 @@ public final class Services {
 
   private Reply create(Call call) {
     ServiceSpec spec = requests.spec(call);
-    CreateServiceResponse answer = managers.control().createService(
-        CreateServiceRequest.newBuilder().setSpec(spec).setCountSource(ServiceRequest.countSource(call, spec)).build());
+    CreateServiceResponse answer = managers.control().createService(CreateServiceRequest.newBuilder()
+        .setSpec(spec).setCheckCluster(true).setCountSource(ServiceRequest.countSource(call, spec)).build());
     Service created = answer.getService();
     ObjectNode json = JsonNodeFactory.instance.objectNode().put("ID", created.getId());
-    json.set("Warnings", ServiceWarnings.of(created, answer.getCountWarning(), managers));
+    json.set("Warnings", warnings(answer.getCountWarning(),
+        answer.hasAdvice() ? answer.getAdvice().getWarningsList() : askOlderLeader(created)));
     return new Reply.Json(201, json);
   }
 
@@ -132,9 +133,10 @@ public final class Services {
       request.setSpec(requests.changed(call, service));
       request.setCountSource(ServiceRequest.countSource(call, request.getSpec()));
     }
-    UpdateServiceResponse answer = managers.control().updateService(request.build());
+    UpdateServiceResponse answer = managers.control().updateService(request.setCheckCluster(true).build());
     ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.set("Warnings", ServiceWarnings.of(answer.getService(), answer.getCountWarning(), managers));
+    json.set("Warnings", warnings(answer.getCountWarning(),
+        answer.hasAdvice() ? answer.getAdvice().getWarningsList() : askOlderLeader(answer.getService())));
     return Reply.ok(json);
   }
 
@@ -144,31 +146,22 @@ public final class Services {
     return Reply.ok();
   }
 
-  /** Warnings after creating or updating a service: that no node can run it, or that no node has the label to spread it over. */
-  static final class ServiceWarnings {
+  /** Returns null when there are none, as Engines do. */
+  private static JsonNode warnings(String ofCount, List<String> others) {
+    ArrayNode list = JsonNodeFactory.instance.arrayNode();
+    Stream.concat(Stream.of(ofCount).filter(text -> !text.isEmpty()), others.stream()).forEach(list::add);
+    return list.isEmpty() ? JsonNodeFactory.instance.nullNode() : list;
+  }
 
-    private ServiceWarnings() {}
-
-    /** Returns null when there are none, as Engines do. */
-    static JsonNode of(Service stored, String ofCount, Managers managers) {
-      List<String> advice = AdviceRule.concerns(stored.getSpec()) ? ask(stored, managers) : List.of();
-      List<String> warnings = Stream.concat(Stream.of(ofCount).filter(text -> !text.isEmpty()), advice.stream()).toList();
-      if (warnings.isEmpty()) {
-        return JsonNodeFactory.instance.nullNode();
-      }
-      ArrayNode list = JsonNodeFactory.instance.arrayNode();
-      warnings.forEach(list::add);
-      return list;
-    }
-
-    /** Errors are ignored, as the service is already stored. */
-    private static List<String> ask(Service stored, Managers managers) {
+  /** Errors are ignored, as the service is already stored. */
+  private List<String> askOlderLeader(Service stored) {
+    return AdviceRule.withOlderLeader(stored.getSpec(), () -> {
       try {
         return managers.waiting().adviseOnService(
             AdviseOnServiceRequest.newBuilder().setServiceId(stored.getId()).build()).getWarningsList();
       } catch (StatusRuntimeException unanswered) {
         return List.of();
       }
-    }
+    });
   }
 }

@@ -74,7 +74,7 @@ public record ChangeRoutes(Managers managers) {
     Service service = service(call);
     ServiceSpec.Builder spec = service.getSpec().toBuilder().setAnnotations(Scaling.without(service.getSpec().getAnnotations()));
     wanted.properties().forEach(setting -> {
-      String label = "swarmd.scale." + setting.getKey();
+      String label = Scaling.PREFIX + "." + setting.getKey();
       if (!Scaling.LABELS.contains(label)) {
         throw Failure.invalid(VisibleText.value(setting.getKey()) + " is none of cpu, memory, min, max");
       }

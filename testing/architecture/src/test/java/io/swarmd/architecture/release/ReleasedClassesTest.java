@@ -7,10 +7,8 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
-import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.release.Release;
 import io.swarmd.testtools.Released;
-import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -38,8 +36,7 @@ class ReleasedClassesTest {
 
   @ArchTest
   static void everyLabelIsRead(JavaClasses classes) {
-    Set<String> texts = new HashSet<>(new Constants(classes).texts());
-    ContainerSetting.all().forEach(setting -> texts.add(setting.label()));
+    Set<String> texts = Set.copyOf(new Constants(classes).texts());
     assertThat(released("labels").filter(name -> !texts.contains(name))).isEmpty();
   }
 

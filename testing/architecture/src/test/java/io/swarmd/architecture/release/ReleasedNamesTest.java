@@ -2,7 +2,8 @@ package io.swarmd.architecture.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.model.release.NewLabel;
+import io.swarmd.model.label.KnownLabels;
+import io.swarmd.model.label.Label;
 import io.swarmd.model.release.Release;
 import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.Released;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -23,9 +23,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasedNamesTest {
 
   private static final Path ROOT = Checkout.ROOT;
-  /** These are no labels of services. */
-  private static final Set<String> OF_NODES = Set.of("swarmd.relay");
-
   @ParameterizedTest
   @MethodSource(Released.EACH)
   void everyCallAndFieldHasItsNameNumberAndType(Release release) throws IOException, ReflectiveOperationException {
@@ -47,12 +44,10 @@ class ReleasedNamesTest {
   }
 
   @Test
-  void everyLabelSaysFromWhichReleaseItCounts() throws IOException {
-    Map<String, Release> declared = NewLabel.ALL.stream().collect(Collectors.toMap(NewLabel::name, NewLabel::since));
-    List<String> documented = all("`(swarmd\\.[a-z.-]*[a-z])`", Files.readString(ROOT.resolve("docs/reference/labels.md")));
-    assertThat(documented).containsAll(declared.keySet()).filteredOn(label -> !OF_NODES.contains(label)).allSatisfy(label ->
-        assertThat(declared.getOrDefault(label, Release.FIRST)).as("the release of %s in NewLabel", label)
-            .isEqualTo(Release.released().stream().filter(release -> Released.lines(release, "labels").contains(label))
+  void everyLabelSaysFromWhichReleaseItCounts() {
+    assertThat(KnownLabels.all()).filteredOn(label -> label.target() == Label.Target.SERVICE).isNotEmpty().allSatisfy(label ->
+        assertThat(label.since()).as("the release of %s in KnownLabels", label.name())
+            .isEqualTo(Release.released().stream().filter(release -> Released.lines(release, "labels").contains(label.name()))
                 .findFirst().orElse(Release.CURRENT)));
   }
 

@@ -6,6 +6,7 @@ import io.swarmd.bench.cluster.Polling;
 import io.swarmd.bench.cluster.Services;
 import io.swarmd.bench.measure.Measurement;
 import io.swarmd.bench.measure.Meter;
+import io.swarmd.model.schedule.Schedule;
 import java.time.Duration;
 
 /** Measures an idle cluster with heartbeats only (rows 16 and 17). */
@@ -29,7 +30,7 @@ public final class Idling {
     settled(bench, "idle with " + bench.fleet().size() + " workers", span);
     for (int number = 0; number < schedules; number++) {
       ServiceSpec.Builder nightly = Services.replicated(name + "-nightly-" + number, 1).toBuilder();
-      nightly.getAnnotationsBuilder().putLabels("swarmd.schedule", "0 3 1 1 *");
+      nightly.getAnnotationsBuilder().putLabels(Schedule.LABEL, "0 3 1 1 *");
       create(bench, nightly.build());
     }
     settled(bench, "and " + schedules + " services with a schedule", span);

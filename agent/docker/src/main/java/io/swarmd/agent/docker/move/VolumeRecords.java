@@ -3,6 +3,7 @@ package io.swarmd.agent.docker.move;
 import io.swarmd.api.v1.VolumeRecord;
 import io.swarmd.identity.file.DurableFile;
 import io.swarmd.model.digest.Sha256;
+import io.swarmd.model.label.KnownLabels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class VolumeRecords {
 
   /** On a volume that came in: the task that it was copied for. */
-  static final String LABEL = "swarmd.copied-for";
+  static final String LABEL = KnownLabels.COPIED_FOR;
 
   private static final Logger log = LoggerFactory.getLogger(VolumeRecords.class);
 

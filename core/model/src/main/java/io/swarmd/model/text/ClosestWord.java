@@ -1,4 +1,4 @@
-package io.swarmd.swarmctl.command;
+package io.swarmd.model.text;
 
 import java.util.Comparator;
 import java.util.List;

@@ -1,0 +1,231 @@
+package io.swarmd.model.label;
+
+import static io.swarmd.model.label.Label.MemberAccess.CHECKED;
+import static io.swarmd.model.label.Label.MemberAccess.FREE;
+import static io.swarmd.model.label.Label.NeededBy.MANAGERS;
+import static io.swarmd.model.label.Label.NeededBy.NOBODY;
+import static io.swarmd.model.label.Label.NeededBy.NODES;
+import static io.swarmd.model.label.Label.SWITCH;
+import static io.swarmd.model.release.Release.THIRD;
+
+import io.swarmd.api.Annotations;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.container.ContainerSetting;
+import io.swarmd.model.container.NodeDevices;
+import io.swarmd.model.container.NodeRequirement;
+import io.swarmd.model.engine.EngineApi;
+import io.swarmd.model.image.RegistryLogin;
+import io.swarmd.model.label.Label.Target;
+import io.swarmd.model.node.DiskLabels;
+import io.swarmd.model.node.NetworkLabels;
+import io.swarmd.model.placement.NodeRanking;
+import io.swarmd.model.port.HostAddresses;
+import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.scaling.Scaling;
+import io.swarmd.model.scaling.ScalingTarget;
+import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.service.ServiceOption;
+import io.swarmd.model.startorder.StartOrder;
+import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.task.DockerSocketMount;
+import io.swarmd.model.task.ShownTask;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Lists all labels that begin with {@code swarmd.}. Validation, warnings, the rules for teams, versions and upgrades, shell
+ * completion and the tables of docs/reference/labels.md come from this list. A name is a constant of the class that reads the
+ * label, so that this class is loaded only when it is needed.
+ */
+public final class KnownLabels {
+
+  // Several modules read these three.
+  public static final String RELAY = "swarmd.relay";
+  public static final String ATTACHMENT = "swarmd.attachment";
+  public static final String COPIED_FOR = "swarmd.copied-for";
+
+  /** Of several problems, messages name the first in this order. Settings that a node may lack come before the others. */
+  private static final List<Label> ALL = List.of(
+      service(HostAddresses.LABEL, "`127.0.0.1`", "opens published [ports on one address](#ports-on-one-address) only")
+          .members(FREE).since(THIRD, NODES).validatedBy(HostAddresses::validate).replacesTasksUnless(HostAddresses::same),
+      service(StartOrder.LABEL, "`db:service_healthy,cache`",
+          "starts the service [after others](../services/services.md#start-order)")
+          .members(CHECKED).since(THIRD, MANAGERS).validatedBy(spec -> StartOrder.validate(spec.getAnnotations())),
+
+      setting(ContainerSetting.GPUS, "`all`, `2`, `device=0,1`", "gives it [GPUs](../services/devices.md)").members(CHECKED),
+      setting(ContainerSetting.DEVICES, "`/dev/dri`", "gives it [devices](../services/devices.md)").members(CHECKED),
+      setting(ContainerSetting.PRIVILEGED, SWITCH, "runs it privileged"),
+      setting(ContainerSetting.RUNTIME, "`nvidia`", "OCI runtime"),
+      setting(ContainerSetting.DEVICE_CGROUP_RULES, "`c 1:3 mr,a 7:* rmw`", "rules for access to devices"),
+      setting(ContainerSetting.SHM_SIZE, "`64m`", "size of `/dev/shm`").members(FREE),
+      setting(ContainerSetting.IPC, "`host`, `private`, `shareable`, `none`", "IPC namespace").members(CHECKED),
+      setting(ContainerSetting.PID, "`host`", "PID namespace"),
+      setting(ContainerSetting.USERNS_MODE, "`host`", "user namespace"),
+      setting(ContainerSetting.UTS, "`host`", "UTS namespace"),
+      setting(ContainerSetting.NETWORK_MODE, "`none`", "isolates a service without networks").members(FREE),
+      setting(ContainerSetting.CGROUP, "`host`, `private`", "cgroup namespace").members(CHECKED),
+      setting(ContainerSetting.CGROUP_PARENT, "`batch.slice`", "parent cgroup"),
+      setting(ContainerSetting.DOMAINNAME, "`example.com`", "domain name").members(FREE),
+      setting(ContainerSetting.STORAGE_OPT, "`size=20G`", "options of the storage driver"),
+      setting(ContainerSetting.ANNOTATIONS, "`team=blue,tier=2`", "OCI annotations"),
+      setting(ContainerSetting.BLKIO_CONFIG, "`weight=300,device_read_bps=/dev/sda:12m`",
+          "block I/O; also `weight_device`, `device_read_iops`, `device_write_bps`, `device_write_iops`"),
+      setting(ContainerSetting.OOM_KILL_DISABLE, SWITCH, "disables the OOM killer"),
+      setting(ContainerSetting.CPUSET, "`0-3,6`", "CPUs to run on"),
+      setting(ContainerSetting.CPU_SHARES, "a number", "CPU weight"),
+      setting(ContainerSetting.CPU_PERIOD, "microseconds", "CFS period"),
+      setting(ContainerSetting.CPU_QUOTA, "microseconds", "CFS quota"),
+      setting(ContainerSetting.CPU_RT_PERIOD, "microseconds", "real-time period"),
+      setting(ContainerSetting.CPU_RT_RUNTIME, "microseconds", "real-time runtime"),
+      setting(ContainerSetting.CPU_COUNT, "a number", "CPUs, on Windows"),
+      setting(ContainerSetting.CPU_PERCENT, "a number", "share of the CPUs, on Windows"),
+      setting(ContainerSetting.SELINUX, "`z`, `Z`, `/data:z`", "relabels all bind mounts, or the one at `/data`"),
+      // A running container has its folders already, so a change replaces no task.
+      settingForNewTasks(ContainerSetting.CREATE_HOST_PATH, "`true`, `/data`",
+          "creates missing folders of all bind mounts, or of the one at `/data`").members(FREE).since(THIRD, NOBODY),
+
+      option(ServiceOption.STOPPED, SWITCH, "[stops all tasks](../services/services.md#stop-and-start)")
+          .since(THIRD, MANAGERS).unversioned().rejectedUnless(KnownLabels::isBoolean, "is neither true nor false"),
+      schedule(Schedule.LABEL, "`0 3 * * *`", "runs the service [on a schedule](../services/schedules.md)")
+          .validatedBy(spec -> Schedule.validate(spec.getAnnotations())),
+      schedule(Schedule.ZONE, "`Europe/Berlin`", "time zone of the schedule"),
+      schedule(Schedule.OVERLAP, "`skip`, `replace`", "what happens if the last run is still going"),
+      schedule(Schedule.LATE, "`1h`", "how late a missed run may start"),
+      service(Sticky.LABEL, "`true`, `move`, `false`", "keeps each slot [with its data](../services/sticky.md)")
+          .members(CHECKED).since(THIRD, MANAGERS).unversioned().validatedBy(Sticky::validate),
+      scaling(ScalingTarget.Kind.CPU.label(), "`70%`", "[scales the service](../services/scaling.md) to this CPU usage")
+          .validatedBy(Scaling::validate),
+      scaling(ScalingTarget.Kind.MEMORY.label(), "`70%`", "scales the service to this memory usage"),
+      scaling(Scaling.MIN, "a number", "fewest replicas"),
+      scaling(Scaling.MAX, "a number", "most replicas"),
+      option(ServiceOption.AVOID, "`spot`, `disk=slow`", "uses nodes with that label only if no other node fits")
+          .since(THIRD, MANAGERS).rejectedUnless(value -> NodeRanking.Avoided.parse(value).isPresent(),
+              "names no label of nodes, write LABEL or LABEL=VALUE"),
+      rollout(RolloutPolicy.CANARY, "`1`, `10%`", "tries a new version on [canaries](../services/canaries.md)")
+          .advised().validatedBy(RolloutPolicy::validate),
+      rollout(RolloutPolicy.FOR, "`10m`", "promotes the new version after this time"),
+      rollout(RolloutPolicy.ON_FAILURE, "`rollback`, `pause`", "what happens if the new version fails"),
+      rollout(RolloutPolicy.ERRORS, "`9090/metrics errors_total requests_total`", "compares the error rates of the versions")
+          .since(THIRD, NODES),
+      rollout(RolloutPolicy.UPDATE, "`blue-green`", "starts a new version beside the old one").since(THIRD, NODES).advised(),
+      rollout(RolloutPolicy.KEEP_OLD, "`10m`", "how long the old tasks of a blue-green update stay"),
+      rollout(RolloutPolicy.PROMOTE, "`true`", "promotes the waiting version; is not stored"),
+
+      option(ServiceOption.REBALANCE, SWITCH, "moves running tasks to nodes that are new or came back"),
+      option(ServiceOption.REPLACE_AT_ONCE, SWITCH, "replaces the tasks of a removed node without the restart delay"),
+      option(ServiceOption.WARN_OF_UNKNOWN_LABELS, SWITCH, "warns if a constraint names a label that no node has"),
+      option(ServiceOption.SPREAD_BY_RESERVATION, SWITCH, "of nodes with equally many tasks, takes the least reserved"),
+      option(ServiceOption.UNLABELLED_LAST, SWITCH, "uses nodes without the labels of its spread preferences last"),
+      option(ServiceOption.REGISTRY_ONLY, SWITCH, "pulls the image from the registry, never from another node")
+          .since(THIRD, NOBODY),
+      option(ServiceOption.BUILT_IMAGE, "the service's image",
+          "keeps tasks off stock Docker Engines; managers set it if no registry has the image").since(THIRD, NOBODY),
+
+      new Label(RELAY, Target.NODE, SWITCH, "forwards encrypted traffic between nodes that cannot reach each other"),
+      new Label(RegistryLogin.LABEL, Target.SECRET, "`ghcr.io`", "makes the secret the swarm's login for this registry"),
+
+      reported(NetworkLabels.CARRIES, "`overlay` if the node supports overlay networks, else `none`"),
+      reported(NetworkLabels.MISSING, "why it does not"),
+      reported(NetworkLabels.PORTS_MISSING, "why published ports may not answer"),
+      reported(NetworkLabels.ENCRYPTS, "`wireguard` if it can encrypt networks, else `none`"),
+      reported(NetworkLabels.ENCRYPTS_MISSING, "why it cannot encrypt"),
+      reported(NetworkLabels.IPV6, "`none` if its kernel lacks IPv6"),
+      reported(NetworkLabels.ADDRESS, "its data path address"),
+      reported(DiskLabels.FREE, "its free disk space"),
+      reported(DiskLabels.FULL, "why it has no disk space for new tasks"),
+      reported(EngineApi.LABEL, "the API version of its Engine"),
+      reported(NodeRequirement.RUNTIMES, "the runtimes of its Engine"),
+      reported(NodeRequirement.GPUS, "how many GPUs it has"),
+      reported(NodeDevices.GPUS, "which GPUs it has"),
+      reported(NodeDevices.FILES, "its device files"),
+      reported(NodeDevices.CDI, "its CDI devices"),
+      reported(DockerSocketMount.LABEL, "the socket that tasks get in place of Docker's"),
+      reported(Sticky.COPIES_LABEL, "`true` if it can move volumes"),
+      new Label(ShownTask.REMOVED_NODE, Target.TASK, "", "the name of its node, after that was removed"),
+      new Label(ATTACHMENT, Target.CONTAINER, "", "links a standalone container to its network attachment"),
+      new Label(COPIED_FOR, Target.VOLUME, "", "the task that a moved volume was copied for"));
+
+  private static final Map<String, Label> OF_SERVICES = ALL.stream().filter(label -> label.target() == Target.SERVICE)
+      .collect(Collectors.toMap(Label::name, label -> label));
+  private static final Comparator<Label> NEWEST_FIRST =
+      Comparator.comparing((Label label) -> label.since()).reversed().thenComparing(Label::name);
+
+  private KnownLabels() {}
+
+  private static Label service(String name, String values, String help) {
+    return new Label(name, Target.SERVICE, values, help);
+  }
+
+  private static Label option(ServiceOption option, String values, String help) {
+    return service(option.label(), values, help).members(FREE);
+  }
+
+  private static Label schedule(String name, String values, String help) {
+    return service(name, values, help).members(FREE).since(THIRD, MANAGERS);
+  }
+
+  private static Label scaling(String name, String values, String help) {
+    return service(name, values, help).members(FREE).since(THIRD, MANAGERS).unversioned().advised();
+  }
+
+  private static Label rollout(String name, String values, String help) {
+    return service(name, values, help).members(FREE).since(THIRD, MANAGERS).unversioned();
+  }
+
+  private static Label setting(ContainerSetting<?> setting, String values, String help) {
+    return settingForNewTasks(setting, values, help).since(THIRD, NODES)
+        .replacesTasksUnless((spec, task) -> setting.in(spec.getAnnotations()).equals(setting.in(task)));
+  }
+
+  private static Label settingForNewTasks(ContainerSetting<?> setting, String values, String help) {
+    Label label = service(setting.label(), values, help).validatedBy(spec -> setting.problemIn(spec.getAnnotations()));
+    label.setting = Optional.of(setting);
+    return label;
+  }
+
+  /** A label with which a node describes itself. */
+  private static Label reported(String name, String help) {
+    return new Label(name, Target.ENGINE, "", help);
+  }
+
+  static boolean isBoolean(String value) {
+    return value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false");
+  }
+
+  public static List<Label> all() {
+    return ALL;
+  }
+
+  /** Finds a label of services by its name. */
+  public static Optional<Label> ofServices(String name) {
+    return Optional.ofNullable(OF_SERVICES.get(name));
+  }
+
+  /** Returns the known labels that a service has, those of the newest release first. */
+  public static Stream<Label> in(Annotations service) {
+    return service.getLabelsMap().keySet().stream().flatMap(name -> ofServices(name).stream()).sorted(NEWEST_FIRST);
+  }
+
+  /** Returns the newest label of a service that the nodes of its tasks must know. */
+  public static Optional<Label> neededByNodes(Annotations service) {
+    return service.getLabelsCount() == 0 ? Optional.empty() : in(service).filter(label -> label.neededBy() == NODES).findFirst();
+  }
+
+  /** Returns why managers reject the labels of a service. */
+  public static Optional<String> validate(ServiceSpec spec) {
+    return !Label.anyIn(spec.getAnnotations().getLabelsMap()) ? Optional.empty()
+        : ALL.stream().flatMap(label -> label.validator.apply(spec).stream()).findFirst();
+  }
+
+  /** Whether the labels of a spec replace a task that was created with these annotations of its service. */
+  public static boolean replaceTask(ServiceSpec spec, Annotations task) {
+    Annotations now = spec.getAnnotations();
+    return !now.getLabelsMap().equals(task.getLabelsMap()) && ALL.stream().anyMatch(label -> label.replacesTasks()
+        && !now.getLabelsOrDefault(label.name(), "").equals(task.getLabelsOrDefault(label.name(), ""))
+        && !label.sameEffect.orElseThrow().test(spec, task));
+  }
+}

@@ -1,0 +1,74 @@
+package io.swarmd.model.label;
+
+import io.swarmd.api.ContainerSpec;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.label.Label.Target;
+import io.swarmd.model.text.ClosestWord;
+import io.swarmd.model.text.VisibleText;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Warns of {@code swarmd.*} labels that are accepted but have no effect: unknown, misplaced or with a wrong value. Pure. */
+public final class LabelWarnings {
+
+  private static final int MAX_WARNINGS = 20;
+  private static final int MAX_QUOTED_LENGTH = 80;
+
+  private LabelWarnings() {}
+
+  /** Checks the labels of a service, of its containers and of the volumes that it mounts. */
+  public static List<String> of(ServiceSpec spec) {
+    ContainerSpec container = spec.getTask().getContainer();
+    return Stream.concat(
+        Stream.of(of(Target.SERVICE, spec.getAnnotations().getLabelsMap()), of(Target.CONTAINER, container.getLabelsMap())),
+        container.getMountsList().stream().map(mount -> of(Target.VOLUME, mount.getVolumeOptions().getLabelsMap())))
+        .flatMap(List::stream).distinct().limit(MAX_WARNINGS).toList();
+  }
+
+  public static List<String> of(Target target, Map<String, String> labels) {
+    return labels.keySet().stream().filter(name -> name.startsWith(Label.PREFIX)).sorted()
+        .flatMap(name -> problem(target, name, labels.get(name)).map(text -> "label " + quoted(name) + text).stream())
+        .limit(MAX_WARNINGS).toList();
+  }
+
+  private static Optional<String> problem(Target target, String name, String value) {
+    // Two labels may have one name. The one of this object comes first.
+    List<Label> known = KnownLabels.all().stream().sorted(Comparator.comparing(label -> label.target() != target)).toList();
+    Optional<Label> found = known.stream().filter(label -> label.name().equals(name)).findFirst();
+    if (found.isEmpty()) {
+      return Optional.of(" is unknown and has no effect" + suggestion(target, name, known));
+    }
+    Label label = found.get();
+    if (label.target() != target) {
+      return Optional.of(" has no effect on a " + word(target) + ": "
+          + (label.isSetByUsers() ? "set it on " + place(label) : "only swarmd sets it"));
+    }
+    // For a setting, a blank value means that it is not set, and managers reject other wrong values.
+    return !label.isSwitch() || label.setting().isPresent() || KnownLabels.isBoolean(value) ? Optional.empty()
+        : Optional.of(": '" + quoted(value) + "' counts as false: write true or false");
+  }
+
+  private static String suggestion(Target target, String name, List<Label> known) {
+    List<Label> settable = known.stream().filter(Label::isSetByUsers).toList();
+    List<String> words = settable.stream().map(label -> label.name().substring(Label.PREFIX.length())).toList();
+    return ClosestWord.to(quoted(name).substring(Label.PREFIX.length()), words).map(word -> settable.get(words.indexOf(word)))
+        .map(meant -> ": did you mean " + meant.name() + (meant.target() == target ? "" : ", on " + place(meant)) + "?")
+        .orElse("");
+  }
+
+  private static String place(Label label) {
+    return label.target() == Target.SERVICE ? "the service (deploy.labels in a Compose file)" : "a " + word(label.target());
+  }
+
+  private static String word(Target target) {
+    return target.name().toLowerCase(Locale.ROOT);
+  }
+
+  private static String quoted(String text) {
+    return VisibleText.value(text.length() <= MAX_QUOTED_LENGTH ? text : text.substring(0, MAX_QUOTED_LENGTH) + "...");
+  }
+}

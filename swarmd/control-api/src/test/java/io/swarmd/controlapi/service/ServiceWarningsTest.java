@@ -1,0 +1,36 @@
+package io.swarmd.controlapi.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.api.Service;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class ServiceWarningsTest {
+
+  private static final String TYPO = "label swarmd.stiky is unknown and has no effect: did you mean swarmd.sticky?";
+
+  private CompletableFuture<List<String>> advice = CompletableFuture.completedFuture(List.of("no suitable node"));
+
+  private List<String> warnings(boolean checkCluster, String... constraints) {
+    Service.Builder service = Service.newBuilder();
+    service.getSpecBuilder().getAnnotationsBuilder().putLabels("swarmd.stiky", "true");
+    service.getSpecBuilder().getTaskBuilder().getPlacementBuilder().addAllConstraints(List.of(constraints));
+    return new ServiceWarnings(_ -> advice).of(service.build(), checkCluster).join().getWarningsList();
+  }
+
+  @Test
+  void theClusterIsCheckedOnlyOnRequestAndNotForPlainServices() {
+    assertThat(warnings(true, "node.role==worker")).containsExactly(TYPO, "no suitable node");
+    assertThat(warnings(false, "node.role==worker")).containsExactly(TYPO);
+    assertThat(warnings(true)).containsExactly(TYPO);
+  }
+
+  @Test
+  void failedAdviceDoesNotFailTheWrite() {
+    advice = CompletableFuture.failedFuture(new IllegalStateException("busy"));
+
+    assertThat(warnings(true, "node.role==worker")).containsExactly(TYPO);
+  }
+}
