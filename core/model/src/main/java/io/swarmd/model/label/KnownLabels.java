@@ -88,7 +88,7 @@ public final class KnownLabels {
       settingForNewTasks(ContainerSetting.CREATE_HOST_PATH, "`true`, `/data`",
           "creates missing folders of all bind mounts, or of the one at `/data`").members(FREE).since(THIRD, NOBODY),
 
-      option(ServiceOption.STOPPED, SWITCH, "[stops all tasks](../services/services.md#stop-and-start)")
+      option(ServiceOption.STOPPED, SWITCH, "stops all tasks until the label is removed")
           .since(THIRD, MANAGERS).unversioned().rejectedUnless(KnownLabels::isBoolean, "is neither true nor false"),
       schedule(Schedule.LABEL, "`0 3 * * *`", "runs the service [on a schedule](../services/schedules.md)")
           .validatedBy(spec -> Schedule.validate(spec.getAnnotations())),

@@ -52,7 +52,7 @@ public final class HostAddresses {
   private HostAddresses() {}
 
   /**
-   * Where a port answers; empty for a port that answers on all addresses.
+   * Returns the addresses that a port is bound to; empty for all addresses.
    *
    * @param service its name and labels, as a task has them too
    */
@@ -66,12 +66,12 @@ public final class HostAddresses {
         .map(Part::address).distinct().sorted().toList();
   }
 
-  /** Whether any of these ports answers on some addresses alone. */
+  /** Whether any of these ports is bound to specific addresses. */
   public static boolean areNamed(Annotations service, List<PortConfig> ports) {
     return service.containsLabels(LABEL) && ports.stream().anyMatch(port -> !of(service, port).isEmpty());
   }
 
-  /** Whether the ports of a spec answer on the same addresses as with these earlier annotations. */
+  /** Whether the ports of a spec are bound to the same addresses as with these earlier annotations. */
   public static boolean same(ServiceSpec spec, Annotations earlier) {
     return spec.getEndpoint().getPortsList().stream().allMatch(port -> of(spec.getAnnotations(), port).equals(of(earlier, port)));
   }
@@ -80,7 +80,7 @@ public final class HostAddresses {
   public static Optional<String> validate(ServiceSpec spec) {
     return !spec.getAnnotations().containsLabels(LABEL) ? Optional.empty()
         : texts(spec.getAnnotations()).flatMap(text -> validate(text, spec.getEndpoint().getPortsList()).stream()).findFirst()
-            .map(fault -> "label " + LABEL + ": " + fault);
+            .map(problem -> "label " + LABEL + ": " + problem);
   }
 
   private static Optional<String> validate(String text, List<PortConfig> published) {

@@ -71,7 +71,7 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
     return ServiceMode.of(spec).job() || Schedule.isSet(spec.getAnnotations());
   }
 
-  /** What is wrong with the labels of a service, in words for its user. */
+  /** Returns why the labels of a service are invalid, as a message for users. */
   public static Optional<String> validate(ServiceSpec spec) {
     try {
       checkNames(spec.getAnnotations());
@@ -80,8 +80,8 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
         checkFits(parse(spec.getAnnotations()), spec);
       }
       return Optional.empty();
-    } catch (InvalidLabelException fault) {
-      return Optional.of(fault.getMessage());
+    } catch (InvalidLabelException invalid) {
+      return Optional.of(invalid.getMessage());
     }
   }
 

@@ -43,17 +43,17 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
         || service.containsLabels(ScalingTarget.Kind.CPU.label()) || service.containsLabels(ScalingTarget.Kind.MEMORY.label());
   }
 
-  /** Whether only the labels of the helper ask for it. */
+  /** Whether only the labels of docker-swarm-autoscaler ask for it. */
   public static boolean isOfHelper(Annotations service) {
     return Boolean.parseBoolean(service.getLabelsOrDefault(HELPER, "")) && !isOurs(service);
   }
 
-  /** Whether the service runs the helper, which scales services that have its labels. */
+  /** Whether the service runs docker-swarm-autoscaler, which scales services that have its labels. */
   public static boolean runsHelper(Service service) {
     return Schedule.runsImage(service, "/docker-swarm-autoscaler");
   }
 
-  /** Empty if the service has no such labels, or labels that cannot be followed. */
+  /** Empty if the service has no such labels, or invalid ones. */
   public static Optional<Scaling> of(ServiceSpec spec) {
     try {
       return isSet(spec.getAnnotations()) ? Optional.of(parse(spec)) : Optional.empty();
@@ -70,7 +70,7 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
         .or(() -> isOurs(spec.getAnnotations()) ? unreadable(spec) : Optional.empty());
   }
 
-  /** What is wrong with the labels that count, ours or the helper's. The helper's are no reason to refuse a service. */
+  /** Returns why the labels in effect are invalid. Managers reject a service only for ours, not for the autoscaler's. */
   public static Optional<String> unreadable(ServiceSpec spec) {
     try {
       if (isSet(spec.getAnnotations())) {

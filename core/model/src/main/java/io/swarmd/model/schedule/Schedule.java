@@ -15,7 +15,7 @@ import java.util.Set;
 /**
  * The schedule from a service's labels (docs/services/schedules.md): ours, or those of swarm-cronjob.
  *
- * @param text tells it from another schedule
+ * @param text identifies the schedule
  * @param replaces whether a run ends the one before it, if that still goes on; otherwise the new one is left out
  * @param late how late a missed run may start
  * @param replicas for services that are not jobs, if a label says how many tasks a run has
@@ -57,7 +57,7 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
     return service.containsLabels(LABEL);
   }
 
-  /** Whether the schedule is in the labels of a helper. */
+  /** Whether the schedule is in the labels of swarm-cronjob. */
   public static boolean isOfHelper(Annotations service) {
     return !isOurs(service) && Helper.isOn(service, Helper.ENABLE)
         && service.containsLabels(Helper.SCHEDULE);
@@ -68,7 +68,7 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
     return runsImage(service, "/swarm-cronjob");
   }
 
-  /** Whether the service has tasks of an image whose name ends so. */
+  /** Whether the service has tasks of an image whose name has this ending. */
   public static boolean runsImage(Service service, String ending) {
     boolean runs = !service.getSpec().hasReplicated() || service.getSpec().getReplicated().getReplicas() > 0;
     String image = service.getSpec().getTask().getContainer().getImage();
@@ -115,7 +115,7 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
     return isOurs(service) ? unreadable(service) : Optional.empty();
   }
 
-  /** What is wrong with the labels of a helper, which are no reason to refuse a service. */
+  /** Returns why the labels of swarm-cronjob are invalid. Managers accept such a service anyway. */
   public static Optional<String> warning(Annotations service) {
     return isOfHelper(service) ? unreadable(service) : Optional.empty();
   }

@@ -69,7 +69,7 @@ public final class StartOrder {
     return dependencies.stream().map(Dependency::toString).collect(Collectors.joining(","));
   }
 
-  /** What the service waits for; none when its label is missing or wrong. */
+  /** Returns the dependencies of a service; none if its label is missing or invalid. */
   public static List<Dependency> of(Annotations service) {
     return isSet(service) && validate(service).isEmpty()
         ? texts(service).map(StartOrder::parse).toList() : List.of();
@@ -83,14 +83,14 @@ public final class StartOrder {
     return Arrays.stream(service.getLabelsOrThrow(LABEL).split(",", -1)).map(String::strip);
   }
 
-  /** What is wrong with the label of a service, in words for its user. */
+  /** Returns why the label of a service is invalid, as a message for users. */
   public static Optional<String> validate(Annotations service) {
     if (!isSet(service)) {
       return Optional.empty();
     }
     Set<String> named = new HashSet<>();
     return texts(service).flatMap(text -> validate(text, named).stream()).findFirst()
-        .map(fault -> "label " + LABEL + ": " + fault);
+        .map(problem -> "label " + LABEL + ": " + problem);
   }
 
   private static Optional<String> validate(String text, Set<String> named) {
@@ -126,7 +126,7 @@ public final class StartOrder {
   }
 
   /**
-   * The names of the services that wait for each other, if this one does so too: {@code a}, {@code b}, {@code a}.
+   * Returns the dependency cycle that this service is part of, as names: {@code a}, {@code b}, {@code a}.
    *
    * @param services finds other services by their names
    */

@@ -32,13 +32,13 @@ public enum Sticky {
   /** The engine label with which a node reports that it sends and receives the volumes of its Engine. */
   public static final String COPIES_LABEL = "swarmd.copies-volumes";
 
-  /** What the label says, for example in the annotations that a task has of its service. */
+  /** Returns the mode in the label, for example in a task's copy of its service's annotations. */
   public static Sticky of(Annotations service) {
     String value = service.getLabelsOrDefault(LABEL, null);
     return value == null ? OFF : parse(value).orElse(OFF);
   }
 
-  /** What managers do. A rollback keeps the label, so it may meet a spec that would be refused with it. */
+  /** Returns the mode in effect. A rollback keeps the label, so it may meet a spec that would be rejected with it. */
   public static Sticky of(ServiceSpec spec) {
     return !isOn(spec) ? OFF : of(spec.getAnnotations()) == MOVE && unmovable(spec).isEmpty() ? MOVE : STAY;
   }
@@ -91,15 +91,15 @@ public enum Sticky {
         ? task.toBuilder().setDesiredState(TaskState.READY).build() : task;
   }
 
-  /** Why the label is refused in this spec; empty if it is not. */
+  /** Returns why the label is invalid in this spec, as a message for users. */
   public static Optional<String> validate(ServiceSpec spec) {
     String value = spec.getAnnotations().getLabelsOrDefault(LABEL, "false");
-    Optional<String> fault = parse(value).map(sticky -> switch (sticky) {
+    Optional<String> problem = parse(value).map(sticky -> switch (sticky) {
       case OFF -> Optional.<String>empty();
       case STAY -> conflict(spec);
       case MOVE -> conflict(spec).or(() -> unmovable(spec));
     }).orElse(Optional.of("'" + value + "' is not true, move or false"));
-    return fault.map(why -> "label " + LABEL + ": " + why);
+    return problem.map(why -> "label " + LABEL + ": " + why);
   }
 
   private static Optional<String> conflict(ServiceSpec spec) {
