@@ -148,6 +148,8 @@ class UpgradeTest {
 
   private void begin() {
     start("m1");
+    await("m1 is up").atMost(Swarm.PATIENCE)
+        .untilAsserted(() -> assertThat(nodes.get("m1").socket()).as(() -> logOf("m1")).exists());
     swarm("m1").awaitReady("m1");
     swarm("m1").swarmctl().shows("cluster", "update", "default", "--heartbeatperiod", HEARTBEAT);
     // One at a time: on a busy machine, a manager of a release did not get in while three other nodes started.
