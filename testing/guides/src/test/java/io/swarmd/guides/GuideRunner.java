@@ -17,7 +17,8 @@ final class GuideRunner {
   private static final Duration SETTLED = Duration.ofSeconds(15);
   private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
   /** The swarm itself changed the object between the read and the write of a command. The reader has to repeat it. */
-  private static final Pattern COLLISION = Pattern.compile("^Error: .*somebody changed it at the same time");
+  private static final Pattern COLLISION =
+      Pattern.compile("^Error: .*somebody changed it at the same time|update out of sequence");
   private static final Pattern TOKEN = Pattern.compile("SWMTKN-1-\\S+");
 
   private final boolean writes;
@@ -48,18 +49,20 @@ final class GuideRunner {
     swarmRuns = false;
   }
 
-  /** Starts a swarm of three managers and two workers without services, or reuses the running one. */
+  /** Starts a swarm of three managers and two workers without services, or reuses the running one. m1 answers docker. */
   private void startSwarm() throws IOException {
     if (!swarmRuns) {
-      start("m1", "");
+      String address = machines.address("m1") + ":4242";
+      machines.run("m1", "start-swarmd --executor process --hostname m1 && await docker version"
+          + " && docker swarm init --listen-addr " + address + " --advertise-addr " + address);
       awaitNodes(List.of("m1"), "REACHABLE");
       List<String> tokens = TOKEN.matcher(machines.run("m1", "swarmctl cluster inspect default")).results()
           .map(found -> found.group()).toList();
       for (String name : GuideMachines.WORKERS) {
-        start(name, " --join-addr " + machines.address("m1") + ":4242 --join-token " + tokens.getFirst());
+        start(name, " --join-addr " + address + " --join-token " + tokens.getFirst());
       }
       for (String name : GuideMachines.MANAGERS.subList(1, GuideMachines.MANAGERS.size())) {
-        start(name, " --join-addr " + machines.address("m1") + ":4242 --join-token " + tokens.getLast());
+        start(name, " --join-addr " + address + " --join-token " + tokens.getLast());
       }
       awaitNodes(GuideMachines.MANAGERS, "REACHABLE");
       awaitNodes(GuideMachines.MANAGERS, "READY");

@@ -29,6 +29,9 @@ final class OutputComparison {
       // A new leader does not know at once which of the two applies.
       Map.entry(Pattern.compile("\\b(UNKNOWN|DOWN)(?= +ACTIVE)"), "AWAY"),
       Map.entry(Pattern.compile("\\b[\\d.]+ GiB"), "MEMORY"),
+      // What a task uses, as measured.
+      Map.entry(Pattern.compile("\\b\\d+\\.\\d%"), "CPU"),
+      Map.entry(Pattern.compile("\\b\\d[\\d.]* [KM]iB(?= of \\d+ MiB)"), "MEMORY"),
       Map.entry(Pattern.compile("\\b\\d[\\d.]* ms\\b"), "NUMBER ms"),
       Map.entry(Pattern.compile("(CPUs +: |of )\\d+\\b"), "$1NUMBER"),
       Map.entry(Pattern.compile("\\bversion \\d+\\b"), "version NUMBER"),

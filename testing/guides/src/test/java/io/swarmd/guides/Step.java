@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 record Step(int from, int answer, String machine, String command, List<String> shown) {
 
   private static final Pattern READS =
-      Pattern.compile("\\b(ls|ps|services|inspect|logs|info|health|status|version|join-token|unlock-key)\\b|--dry-run"
-          + "|\\bnetwork check |\\btask exec \\S+ cat ");
+      Pattern.compile("\\b(ls|ps|services|inspect|logs|info|health|status|top|version|join-token|unlock-key)\\b|--dry-run"
+          + "|\\bnetwork check |^swarmctl audit |\\btask exec \\S+ cat ");
   private static final Pattern CHANGES = Pattern.compile("--rotate|--wait|--join|\\b(create|update|rm|scale|init|join(?!-))\\b");
 
   /** Whether the command only reads. In that case it can be repeated until its output is as expected. */
