@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class TopCommandsTest {
 
   private static final String WHY =
-      "no figures: figures come within 20 s after a task starts or the leader changes; stock Docker Engines send none\n";
+      "no usage data: usage data comes within 20 s after a task starts or the leader changes; stock Docker Engines send none\n";
   private static final UsageRates BUSY = UsageRates.newBuilder().setCpus(1.234).setMemoryBytes(96 << 20).setReceived(1536)
       .setSent(3 << 20).setDiskRead(0).setDiskWritten(512.4).build();
   private static final UsageRates IDLE = UsageRates.newBuilder().setCpus(0).setMemoryBytes(1 << 20).build();
@@ -174,7 +174,7 @@ class TopCommandsTest {
     line.shows("service", "top", "web");
     assertThat(line.err).isEqualTo(WHY);
     line.shows("service", "top", "absent");
-    assertThat(line.err).isEqualTo("no figures: no task runs\n");
+    assertThat(line.err).isEqualTo("no usage data: no task runs\n");
   }
 
   @Test
@@ -182,6 +182,6 @@ class TopCommandsTest {
     line.fails("service wbe not found: did you mean web?", "service", "top", "wbe");
     line.fails("top takes one node, or none for all", "node", "top", "n1", "n2");
     refusal = Status.UNIMPLEMENTED;
-    line.fails("no usage figures: this manager or the leader is of an earlier release, or a Docker Engine", "node", "top");
+    line.fails("no usage data: this manager or the leader is of an earlier release, or a Docker Engine", "node", "top");
   }
 }

@@ -99,7 +99,7 @@ class DockerScheduleTest {
     }
   }
 
-  /** Hollow tasks have no usage figures, so only clients change the count here. */
+  /** Hollow tasks have no usage data, so only clients change the count here. */
   @Test
   @Tag("looks-after-itself-19")
   @Tag("looks-after-itself-20")

@@ -323,7 +323,7 @@ class WebPageOfManagerTest {
     provider.user("mallory@example.org");
     assertThat(post(bob, finish, visitProvider(bob)).body()).contains("user mallory@example.org has no role");
     provider.failWith("access_denied");
-    assertThat(post(bob, finish, visitProvider(bob)).body()).contains("the provider refuses the login: access_denied");
+    assertThat(post(bob, finish, visitProvider(bob)).body()).contains("the provider rejects the login: access_denied");
     provider.user("bob@example.org");
     assertThat(post(bob, finish, visitProvider(bob)).statusCode()).isEqualTo(200);
     provider.answer("/token", "{\"id_token\":\"" + provider.token(provider.claims()) + "\"}");

@@ -104,7 +104,7 @@ final class BlobFile {
       }
     } catch (UnwrittenException full) {
       throw new IOException(
-          "parts of images cannot be written to " + path.getParent() + ": " + full.getCause().getMessage(), full);
+          "blobs of images cannot be written to " + path.getParent() + ": " + full.getCause().getMessage(), full);
     } catch (IOException | RuntimeException broken) {
       return Optional.of(broken.getMessage() == null ? broken.toString() : broken.getMessage());
     }
@@ -203,14 +203,14 @@ final class BlobFile {
         used = clock.instant();
         while (true) {
           if (attempt != ofAttempt) {
-            throw new IOException("part " + blob.digest() + " came wrong and begins anew");
+            throw new IOException("blob " + blob.digest() + " came wrong and begins anew");
           }
           long end = complete ? blob.size() : Math.min(written, blob.size() - 1);
           if (position < end || complete) {
             return Math.max(0, end - position);
           }
           if (!coming) {
-            throw new IOException(failure.map(Throwable::getMessage).orElse("part " + blob.digest() + " does not come"),
+            throw new IOException(failure.map(Throwable::getMessage).orElse("blob " + blob.digest() + " does not come"),
                 failure.orElse(null));
           }
           try {

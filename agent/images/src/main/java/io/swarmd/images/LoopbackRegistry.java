@@ -162,7 +162,7 @@ public final class LoopbackRegistry implements AutoCloseable {
     Optional<Blob> blob = image.blob(digest);
     if (blob.isEmpty()) {
       connection.refuse("404 Not Found", request.path().contains("/blobs/") ? "BLOB_UNKNOWN" : "MANIFEST_UNKNOWN",
-          "the image has no part " + digest);
+          "the image has no blob " + digest);
       return;
     }
     if (request.isHead()) {

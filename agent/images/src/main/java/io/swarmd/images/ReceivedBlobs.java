@@ -92,7 +92,7 @@ public final class ReceivedBlobs {
       try {
         return file.deleteUnused(since) ? null : file;
       } catch (IOException failure) {
-        log.warn("a part of an image cannot be deleted: {}", failure.getMessage());
+        log.warn("a blob of an image cannot be deleted: {}", failure.getMessage());
         return file;
       }
     }));

@@ -93,7 +93,7 @@ final class RegistryConnection {
   void answer(Blob blob, long offset, InputStream bytes) throws IOException {
     long length = blob.size() - offset;
     if (length < 0) {
-      refuse("416 Range Not Satisfiable", "SIZE_INVALID", "the part is shorter");
+      refuse("416 Range Not Satisfiable", "SIZE_INVALID", "the blob is shorter");
       return;
     }
     send(offset == 0 ? "200 OK" : "206 Partial Content",
@@ -110,7 +110,7 @@ final class RegistryConnection {
       sent += taken;
     }
     if (sent != length) {
-      throw new EOFException("a part ended after " + sent + " of " + length + " bytes");
+      throw new EOFException("a blob ended after " + sent + " of " + length + " bytes");
     }
   }
 }

@@ -250,7 +250,7 @@ class LoopbackRegistryTest {
     receive(image.platform(), this::good, this::good);
     assertThatThrownBy(() -> get("/v2/app/blobs/" + layer)).isInstanceOf(IOException.class);
     assertThat(failures).containsOnly(
-        "gave up: parts of images cannot be written to " + folder + ": No space left on device");
+        "gave up: blobs of images cannot be written to " + folder + ": No space left on device");
   }
 
   @Test

@@ -121,7 +121,7 @@ final class ServiceAdvice {
           "remove the service docker-swarm-autoscaler, as managers follow its labels themselves; it scales this one until then");
     }
     return Scaling.unreadable(service.getSpec()).or(() -> mayRunOnEngines(service, view) ? Optional.of(
-        "keep its tasks on nodes that run swarmd: stock Docker Engines send no usage figures, so it does not shrink there")
+        "keep its tasks on nodes that run swarmd: stock Docker Engines send no usage data, so it does not shrink there")
         : Optional.empty()).stream();
   }
 

@@ -154,7 +154,7 @@ public final class ApiEndpoint {
 
   /** Says what to do when the server refuses the handshake. */
   String loginAdvice() {
-    return Files.exists(certificates.resolve(CERTIFICATE)) ? "it refuses the certificate in " + certificates
+    return Files.exists(certificates.resolve(CERTIFICATE)) ? "it rejects the certificate in " + certificates
         : "you are not logged in: run 'swarmctl login " + host.substring(TCP.length()) + "'";
   }
 

@@ -110,7 +110,7 @@ final class DeviceFlow {
       case "access_denied", "authorization_declined" -> "the login was denied at the provider";
       case "invalid_client", "unauthorized_client" -> "the provider does not accept the client " + provider.getClientId()
           + ": it must be allowed the device flow, and be a public client or have oidc.client_secret in the policy";
-      default -> "the provider refuses the login: " + (error.isEmpty() ? "it gave no reason" : ProviderClient.shown(error));
+      default -> "the provider rejects the login: " + (error.isEmpty() ? "it gave no reason" : ProviderClient.shown(error));
     }) + (detail.isEmpty() ? "" : " (" + ProviderClient.shown(detail) + ")"));
   }
 

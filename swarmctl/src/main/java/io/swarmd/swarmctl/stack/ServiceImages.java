@@ -150,7 +150,7 @@ final class ServiceImages {
             service.name(), "pull_policy").toString()));
     String name = repository + ":" + id.substring(id.startsWith(HASH) ? HASH.length() : 0).substring(0, SHORT_ID);
     if (docker(service).ask("tag", id, name).isEmpty()) {
-      throw refusal(service, "cannot be named " + name + ": docker refuses it");
+      throw refusal(service, "cannot be named " + name + ": docker rejects it");
     }
     local.put(service.name(), name);
     return name;

@@ -47,7 +47,7 @@ public final class TopCommands {
 
   private static final long SECONDS = 10;
   private static final String WHY_NONE =
-      "figures come within 20 s after a task starts or the leader changes; stock Docker Engines send none";
+      "usage data comes within 20 s after a task starts or the leader changes; stock Docker Engines send none";
 
   /**
    * A service, node or task with its metrics.
@@ -181,9 +181,9 @@ public final class TopCommands {
   private static <T> void explainGaps(Invocation in, List<Row<T>> rows) {
     long missing = rows.stream().mapToLong(row -> Math.max(0, row.tasks - row.usage.getTasks())).sum();
     if (rows.stream().noneMatch(row -> row.usage.getTasks() > 0)) {
-      in.err().println("no figures: " + (missing == 0 ? "no task runs" : WHY_NONE));
+      in.err().println("no usage data: " + (missing == 0 ? "no task runs" : WHY_NONE));
     } else if (missing > 0) {
-      in.err().println((missing == 1 ? "1 task has" : missing + " tasks have") + " no figures: " + WHY_NONE);
+      in.err().println((missing == 1 ? "1 task has" : missing + " tasks have") + " no usage data: " + WHY_NONE);
     }
   }
 
@@ -225,7 +225,7 @@ public final class TopCommands {
       return in.usage().withDeadlineAfter(SECONDS, TimeUnit.SECONDS).listUsage(request.build());
     } catch (StatusRuntimeException unanswered) {
       if (unanswered.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-        throw new CommandException("no usage figures: this manager or the leader is of an earlier release, or a Docker Engine");
+        throw new CommandException("no usage data: this manager or the leader is of an earlier release, or a Docker Engine");
       }
       throw unanswered;
     }

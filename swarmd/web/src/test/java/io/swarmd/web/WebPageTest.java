@@ -332,7 +332,7 @@ class WebPageTest {
       assertThat(update.getSpec().getAnnotations().getLabelsMap())
           .containsEntry("swarmd.scale.cpu", "70").containsEntry("swarmd.scale.max", "9");
       assertThat(ServiceEntry.of(web.toBuilder().setSpec(update.getSpec()).build(), false))
-          .contains("\"scaleRule\":\"1 to 9 tasks at CPU 70%\"", "stays until its tasks have usage figures");
+          .contains("\"scaleRule\":\"1 to 9 tasks at CPU 70%\"", "stays until its tasks have usage data");
     });
   }
 

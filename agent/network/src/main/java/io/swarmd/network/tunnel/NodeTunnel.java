@@ -190,7 +190,7 @@ public final class NodeTunnel implements AutoCloseable {
     ByteString refused = known.getDescription().getTunnel().getPublicKey();
     if (!known.getTunnel().getRefusal().isEmpty()
         && peers.filter(used -> used.device().publicKey().bytes().equals(refused)).isPresent()) {
-      log.warn("this node gets a new WireGuard key, because the managers refuse the old one: {}", known.getTunnel().getRefusal());
+      log.warn("this node gets a new WireGuard key, because the managers reject the old one: {}", known.getTunnel().getRefusal());
       settings.wireGuard().orElseThrow().remove(inside.orElseThrow(), LINK);
       open();
     }

@@ -96,7 +96,7 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
     if (targets.isEmpty()) {
       throw new InvalidLabelException(named, "there is no label " + ScalingTarget.Kind.CPU.label() + " or "
           + ScalingTarget.Kind.MEMORY.label()
-          + " with the aim in percent, such as 70");
+          + " with the target in percent, such as 70");
     }
     String least = helper ? HELPER_MIN : MIN;
     String most = helper ? HELPER_MAX : MAX;
@@ -126,7 +126,7 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
         if (limit > 0 && percent > highest) {
           throw new InvalidLabelException(kind.label(),
               "the service would never grow, as the limit keeps a task from using a tenth more"
-              + " than " + percent + "%: aim at " + highest + " at most, or raise the limit");
+              + " than " + percent + "%: set " + highest + " at most, or raise the limit");
         }
         targets.add(new ScalingTarget(kind, percent));
       }

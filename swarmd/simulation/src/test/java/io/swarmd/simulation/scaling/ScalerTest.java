@@ -50,7 +50,7 @@ class ScalerTest {
     web.silentNodes = LoadedService.NODES;
     assertThat(web.run(900, 10)).isEqualTo(6);
     assertThat(web.run(900, LOW)).isEqualTo(6);
-    assertThat(reason()).isEqualTo("stays until its tasks have usage figures");
+    assertThat(reason()).isEqualTo("stays until its tasks have usage data");
   }
 
   @Test

@@ -158,7 +158,7 @@ final class ProviderLogin {
       throw refuse(stranger, 401, "this browser has not begun that login, or more than 10 minutes ago: log in again");
     }
     if (call.body().hasNonNull("error")) {
-      throw refuse(stranger, 401, "the provider refuses the login: " + error(call.body()));
+      throw refuse(stranger, 401, "the provider rejects the login: " + error(call.body()));
     }
     CheckIdTokenResponse checked;
     try {
@@ -188,7 +188,7 @@ final class ProviderLogin {
           "grant_type", "authorization_code", "code", code, "redirect_uri", redirect,
           "code_verifier", attempt.verifier))).body());
       if (answer.hasNonNull("error")) {
-        throw refuse(stranger, 401, "the provider refuses the login: " + error(answer));
+        throw refuse(stranger, 401, "the provider rejects the login: " + error(answer));
       }
       if (!answer.path("id_token").isTextual()) {
         throw new Failure(502, "the provider's answer has no id_token");

@@ -9,7 +9,7 @@ const SECONDS = 900;
 const HEIGHT = 100;
 /** Points come every 10 s. A line does not cross a longer time without any. */
 const GAP_SECONDS = 25;
-const WHY_NONE = 'Figures come within 20 s after a task starts or the leader changes. Stock Docker Engines send none.';
+const WHY_NONE = 'Usage data comes within 20 s after a task starts or the leader changes. Stock Docker Engines send none.';
 
 /** The least top of a scale keeps the noise of idle tasks flat. */
 const CHARTS = [
@@ -67,9 +67,9 @@ function chart({title, format, leastTop, unit, lines}) {
       set(ends[at], 'd', path(chosen ? [chosen] : known.slice(-1), key, top));
     });
     write(when, chosen ? `${chosen.ago >= 60 ? `${span(chosen.ago)} ` : ''}${chosen.ago % 60} s ago` : '');
-    write(scale, known.length > 0 ? format(top) : 'no earlier figures');
+    write(scale, known.length > 0 ? format(top) : 'no earlier data');
     set(picture, 'aria-label',
-      `${title} in the last 15 minutes: ${known.length > 0 ? `at most ${format(highest)}` : 'no figures'}`);
+      `${title} in the last 15 minutes: ${known.length > 0 ? `at most ${format(highest)}` : 'no usage data'}`);
   }
 
   picture.addEventListener('pointermove', event => {
@@ -94,15 +94,15 @@ function chart({title, format, leastTop, unit, lines}) {
 
 function gaps(measured, running) {
   if (usage.trouble) {
-    return `No figures: ${usage.trouble}.`;
+    return `No usage data: ${usage.trouble}.`;
   }
   if (running === 0 && measured === 0) {
-    return 'No task runs, so there are no current figures.';
+    return 'No task runs, so there is no current data.';
   }
   if (measured === 0) {
-    return `No figures. ${WHY_NONE}`;
+    return `No usage data. ${WHY_NONE}`;
   }
-  return measured < running ? `${count(running - measured, 'task has', 'tasks have')} no figures. ${WHY_NONE}` : '';
+  return measured < running ? `${count(running - measured, 'task has', 'tasks have')} no usage data. ${WHY_NONE}` : '';
 }
 
 export function curves() {

@@ -5,8 +5,8 @@ import {make, show, write} from './dom.js';
 import {ago} from './words.js';
 
 /** The member of a request, that of a service, and the name of its field. */
-const SETTINGS = [['min', 'scaleMin', 'Fewest tasks'], ['max', 'scaleMax', 'Most tasks'], ['cpu', 'scaleCpu', 'CPU aim, %'],
-  ['memory', 'scaleMemory', 'Memory aim, %']];
+const SETTINGS = [['min', 'scaleMin', 'Fewest tasks'], ['max', 'scaleMax', 'Most tasks'], ['cpu', 'scaleCpu', 'CPU target, %'],
+  ['memory', 'scaleMemory', 'Memory target, %']];
 
 /** Sends a change, and shows why it was refused or what the manager made of it. */
 async function send(path, body, answer) {
@@ -70,7 +70,7 @@ export function scalingByLoad(id) {
       write(change, service.scaleChange && `Last change ${ago(service.scaleChanged)} ago: ${service.scaleChange}.`);
       show(settings, mayChange);
       show(off, isSet);
-      write(summary, isSet ? 'Change bounds and aims' : 'Scale by load');
+      write(summary, isSet ? 'Change bounds and targets' : 'Scale by load');
       const values = SETTINGS.map(([, member]) => service[member] ?? '');
       if (known !== String(values)) {
         known = String(values);

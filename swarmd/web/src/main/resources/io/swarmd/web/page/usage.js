@@ -9,7 +9,7 @@ const NOTHING = {services: {}, nodes: {}, tasks: {}, history: [], trouble: '', i
 /** The last answer: figures by id, and the history of the service or node that is shown. */
 export const usage = {...NOTHING};
 
-/** What the current page wants; undefined if it shows no figures. */
+/** What the current page wants; undefined if it shows no usage data. */
 let wanted;
 
 async function look() {

@@ -192,9 +192,9 @@ class PageInBrowserTest {
     open("#/services");
     shows("25%\t64 MiB");
     open("#/node/w1");
-    shows("No figures. Figures come within 20 s");
+    shows("No usage data. Usage data comes within 20 s");
     open("#/service/s1");
-    shows("25%\t64 MiB\t-\t0 B/s", "-\t-\t-\t-", "1 task has no figures");
+    shows("25%\t64 MiB\t-\t0 B/s", "-\t-\t-\t-", "1 task has no usage data");
     assertThat(browser.evaluate("[...document.querySelectorAll('.curve .grid + path')].map(one => one.getAttribute('d')).join()")
         .asText()).isEqualTo("M900 50.0h0,M890 100.0h0L900 36.0,");
     browser.picture(PICTURES.resolve("usage.png"), true);

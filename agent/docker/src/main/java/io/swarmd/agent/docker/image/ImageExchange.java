@@ -65,7 +65,7 @@ public final class ImageExchange implements AutoCloseable {
       images.saved().sweep();
       received.sweep();
     } catch (RuntimeException failure) {
-      log.warn("unused parts of images may be left: {}", failure.getMessage());
+      log.warn("unused blobs of images may be left: {}", failure.getMessage());
     }
   }
 

@@ -118,7 +118,7 @@ final class ImageRequestHandler implements OfferedImages {
       return new ByteArrayInputStream(manifest, offset, manifest.length - offset);
     }
     return images.saved().get(id).open(wanted.getDigest(), wanted.getOffset()).orElseThrow(
-        () -> new IllegalArgumentException("image " + wanted.getImageDigest() + " has no part " + wanted.getDigest()));
+        () -> new IllegalArgumentException("image " + wanted.getImageDigest() + " has no blob " + wanted.getDigest()));
   }
 
   /** The id of an image with this manifest. */

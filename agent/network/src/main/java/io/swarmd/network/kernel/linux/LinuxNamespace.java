@@ -188,7 +188,7 @@ final class LinuxNamespace implements NetworkNamespace {
   public void filter(String rules) {
     PacketFilter.Outcome outcome = PacketFilter.ofThisMachine().change(this, rules);
     if (!outcome.error().isEmpty()) {
-      throw new KernelRefusal("nftables refuses rules for " + path() + ": " + outcome.error().strip(), 0);
+      throw new KernelRefusal("nftables rejects rules for " + path() + ": " + outcome.error().strip(), 0);
     }
     ownChanges.incrementAndGet();
   }
