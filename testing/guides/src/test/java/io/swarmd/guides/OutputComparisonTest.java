@@ -23,6 +23,13 @@ class OutputComparisonTest {
   }
 
   @Test
+  void measuredUsageMayDifferButMustBeThere() {
+    List<String> shown = List.of("0.0% of 25%  860 KiB of 64 MiB");
+    assertThat(OutputComparison.alike(shown, List.of("12.5% of 25%  1.5 MiB of 64 MiB"))).isTrue();
+    assertThat(OutputComparison.alike(shown, List.of("- of 25%  860 KiB of 64 MiB"))).isFalse();
+  }
+
+  @Test
   void progressOnTheWayIsChanceAndItsEndIsNot() {
     List<String> ended = List.of("overall progress: 2 out of 2 tasks", "verify: service web converged");
     assertThat(OutputComparison.alike(ended, List.of("overall progress: 0 out of 2 tasks", "overall progress: 2 out of 2 tasks",
