@@ -12,6 +12,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.ordered.Multimaps;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -121,14 +122,10 @@ final class Quotas {
     }
     Held waiting = held.remove(taskId);
     if (waiting != null) {
-      drop(waiting.account.held, waiting.kind, taskId);
-      drop(heldBySlot, waiting.slot, taskId);
+      Multimaps.remove(waiting.account.held, waiting.kind, taskId);
+      Multimaps.remove(heldBySlot, waiting.slot, taskId);
       outdated.remove(taskId);
     }
-  }
-
-  private static <K> void drop(Map<K, Set<String>> index, K key, String taskId) {
-    index.computeIfPresent(key, (same, ids) -> ids.remove(taskId) && ids.isEmpty() ? null : ids);
   }
 
   private void change(Counted entry, boolean added) {

@@ -1,5 +1,6 @@
 package io.swarmd.network;
 
+import io.swarmd.agent.system.Sockets;
 import io.swarmd.api.NetworkAttachment;
 import io.swarmd.api.Node;
 import io.swarmd.api.v1.NetworkNode;
@@ -10,8 +11,6 @@ import io.swarmd.network.overlay.EngineAddresses;
 import io.swarmd.network.overlay.Leg;
 import io.swarmd.network.overlay.LocalOverlay;
 import io.swarmd.network.state.ClusterNetworks;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -104,16 +103,8 @@ final class IngressLeg {
 
   /** Ends what other nodes are reading here. */
   void close() {
-    listener.ifPresent(socket -> BestEffort.of("close the socket for other nodes", () -> close(socket)));
+    listener.ifPresent(socket -> BestEffort.of("close the socket for other nodes", () -> Sockets.close(socket)));
     listener = Optional.empty();
-  }
-
-  private static void close(ServerSocketChannel socket) {
-    try {
-      socket.close();
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
-    }
   }
 
   /** Lets Docker Engines reach the interface once the cluster has any. */

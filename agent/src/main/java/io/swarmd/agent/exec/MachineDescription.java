@@ -58,7 +58,7 @@ public final class MachineDescription {
     }
   }
 
-  private static PluginDescription plugin(String type, String name) {
+  public static PluginDescription plugin(String type, String name) {
     return PluginDescription.newBuilder().setType(type).setName(name).build();
   }
 }

@@ -15,6 +15,7 @@ import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
 import io.swarmd.model.container.NodeDevices;
 import io.swarmd.model.expansion.PayloadTemplates;
+import io.swarmd.model.task.ShownTask;
 import io.swarmd.model.volume.ClusterMount;
 import java.io.File;
 import java.io.IOException;
@@ -183,7 +184,7 @@ public final class ProcessExecutor implements TaskExecutor {
   /** Stops and deletes a task whose removal was interrupted. */
   private void removeForgotten(TaskDirectory task) {
     try {
-      new ProcessStopper(task, context.bootId()).stop(Signals.TERM, ProcessSpec.GRACE);
+      new ProcessStopper(task, context.bootId()).stop(Signals.TERM, ShownTask.GRACE);
       String id = task.path().getFileName().toString();
       context.cgroups().delete(id);
       PrivateFiles.unstage(id);

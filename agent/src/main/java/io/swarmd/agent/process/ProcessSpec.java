@@ -14,7 +14,7 @@ import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.engine.EngineNeed;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.network.HostNetwork;
-import io.swarmd.model.time.WireTime;
+import io.swarmd.model.task.ShownTask;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -52,8 +52,6 @@ record ProcessSpec(
   static final String IMAGE = "host";
 
   private static final String IMAGE_WITH_TAG = "host:latest";
-  /** The default grace period. */
-  static final Duration GRACE = Duration.ofSeconds(10);
 
   /**
    * Creates the spec of a task on this node.
@@ -79,7 +77,7 @@ record ProcessSpec(
         container.getDir().isEmpty() ? "/" : container.getDir(),
         Optional.of(container.getUser()).filter(user -> !user.isEmpty()),
         container.getStopSignal().isEmpty() ? Signals.TERM : Signals.number(container.getStopSignal()),
-        grace(container),
+        ShownTask.grace(task),
         task.getSpec().getResources().getLimits(),
         container.getPidsLimit(),
         container.getHostname(),
@@ -135,10 +133,6 @@ record ProcessSpec(
     if (equals > 0) {
       environment.put(entry.substring(0, equals), entry.substring(equals + 1));
     }
-  }
-
-  private static Duration grace(ContainerSpec container) {
-    return container.hasStopGracePeriod() ? WireTime.duration(container.getStopGracePeriod()) : GRACE;
   }
 
   /** Refuses tasks with options that a process cannot have, instead of ignoring the options. */

@@ -1,8 +1,8 @@
 package io.swarmd.store;
 
+import io.swarmd.model.digest.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * Identifies the sequence of entries that led to a state: a chain of SHA-256 values, each over the previous value and the bytes
@@ -14,9 +14,8 @@ public record StateDigest(long high, long low) {
   /** The digest of a new cluster, before the first entry. */
   public static final StateDigest FOUNDING = new StateDigest(0, 0);
 
-  private static final String ALGORITHM = "SHA-256";
   /** Looking up the algorithm takes longer than hashing. A digest resets itself after each result. */
-  private static final ThreadLocal<MessageDigest> HASHES = ThreadLocal.withInitial(StateDigest::sha256);
+  private static final ThreadLocal<MessageDigest> HASHES = ThreadLocal.withInitial(Sha256::begin);
 
   /** The digest after this entry is applied. */
   public StateDigest after(byte[] entry) {
@@ -24,14 +23,6 @@ public record StateDigest(long high, long low) {
     hash.update(ByteBuffer.allocate(2 * Long.BYTES).putLong(high).putLong(low).flip());
     ByteBuffer result = ByteBuffer.wrap(hash.digest(entry));
     return new StateDigest(result.getLong(), result.getLong());
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance(ALGORITHM);
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("every Java runtime has " + ALGORITHM, impossible);
-    }
   }
 
   /** In hexadecimal. */

@@ -250,10 +250,6 @@ final class LogSubscription {
     release();
   }
 
-  long bytesWaiting() {
-    return queue.bytes();
-  }
-
   /** The lines that wait for a reader, limited in size. Dropped lines are replaced by a line with their number. */
   static final class LineQueue {
 
@@ -311,10 +307,6 @@ final class LogSubscription {
     /** Whether nodes must pause. */
     boolean isFull() {
       return bytes >= limits.pauseBytes();
-    }
-
-    long bytes() {
-      return bytes;
     }
 
     /** Removes and returns the next lines to send, at least one. */

@@ -1,5 +1,6 @@
 package io.swarmd.dispatcher.logs;
 
+import io.swarmd.store.ordered.Multimaps;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -27,15 +28,8 @@ final class SubscriptionIndex {
 
   void remove(LogSubscription subscription) {
     byId.remove(subscription.id());
-    subscription.selection().named().forEach(name -> unlink(name, subscription));
-    subscription.nodes().forEach(node -> unlink(node, subscription));
-  }
-
-  private void unlink(String object, LogSubscription subscription) {
-    byObject.computeIfPresent(object, (name, linked) -> {
-      linked.remove(subscription);
-      return linked.isEmpty() ? null : linked;
-    });
+    subscription.selection().named().forEach(name -> Multimaps.remove(byObject, name, subscription));
+    subscription.nodes().forEach(node -> Multimaps.remove(byObject, node, subscription));
   }
 
   Optional<LogSubscription> find(String id) {

@@ -14,6 +14,7 @@ import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.api.v1.NetworkEndpoint.Standby;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.expansion.TaskTemplates;
+import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.task.TaskName;
@@ -55,7 +56,7 @@ record AttachedTask(
     boolean onEngine = NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE;
     Map<Boolean, List<NetworkEndpoint>> endpoints = task.getNetworksList().stream()
         .filter(attachment -> NetworkKind.isOverlay(attachment.getNetwork()))
-        .collect(Collectors.partitioningBy(attachment -> !onEngine && NetworkKind.isIngress(attachment.getNetwork()),
+        .collect(Collectors.partitioningBy(attachment -> !onEngine && NetworkTraits.ingress(attachment.getNetwork()),
             Collectors.mapping(attachment -> onEngine ? EngineItems.endpoint(task, attachment, node, serving)
                 : with(standby, endpoint(task, attachment, node, serving)), Collectors.toList())));
     List<IngressPort> ports = ingress(task.getEndpoint().getPortsList(), task.getServiceAnnotations());
@@ -81,7 +82,7 @@ record AttachedTask(
   /** Docker Engines publish a port on all addresses, so they do not get those that are limited to some. */
   static NetworkEndpoint endpoint(
       Task task, NetworkAttachment attachment, NodeDescription node, boolean serving) {
-    List<IngressPort> ports = !NetworkKind.isIngress(attachment.getNetwork()) ? List.of()
+    List<IngressPort> ports = !NetworkTraits.ingress(attachment.getNetwork()) ? List.of()
         : ingress(task.getEndpoint().getPortsList(), task.getServiceAnnotations()).stream()
             .filter(port -> port.getHostAddressesCount() == 0).toList();
     return NetworkEndpoint.newBuilder()

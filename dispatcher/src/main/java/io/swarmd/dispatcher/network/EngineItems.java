@@ -5,6 +5,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworkEndpoint;
+import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.node.NetworkCarrier;
 import java.util.List;
 
@@ -20,7 +21,7 @@ final class EngineItems {
   static NetworkEndpoint endpoint(Task task, NetworkAttachment attachment, NodeDescription node, boolean serving) {
     NetworkEndpoint.Builder endpoint = AttachedTask.endpoint(task, attachment, node, serving).toBuilder()
         .clearAddresses().addAllAddresses(ipv4(attachment));
-    if (NetworkKind.isIngress(attachment.getNetwork())) {
+    if (NetworkTraits.ingress(attachment.getNetwork())) {
       endpoint.clearNames();
     }
     return endpoint.build();

@@ -13,11 +13,4 @@ final class NetworkKind {
   static boolean isOverlay(Network network) {
     return network.getDriverState().getName().equals(OVERLAY);
   }
-
-  /** Whether this is the ingress network, which carries published ports. Old clusters mark it only by its name and label. */
-  static boolean isIngress(Network network) {
-    return network.getSpec().getIngress()
-        || network.getSpec().getAnnotations().getName().equals("ingress")
-            && network.getSpec().getAnnotations().containsLabels("com.docker.swarm.internal");
-  }
 }

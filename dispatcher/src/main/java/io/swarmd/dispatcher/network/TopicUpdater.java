@@ -200,7 +200,7 @@ final class TopicUpdater {
   /** Finds the ingress network. When it changes, all nodes are updated, because their items contain their addresses in it. */
   private void findIngress() {
     Optional<String> found =
-        networks.values().stream().filter(NetworkKind::isIngress).map(Network::getId).sorted().findFirst();
+        networks.values().stream().filter(NetworkTraits::ingress).map(Network::getId).sorted().findFirst();
     if (!found.equals(topics.ingressId())) {
       topics.ingress(found);
       view.all(Table.NODE).forEach(this::update);

@@ -3,11 +3,11 @@ package io.swarmd.dispatcher.secret;
 import io.swarmd.api.Secret;
 import io.swarmd.api.SecretReference;
 import io.swarmd.api.Task;
-import io.swarmd.api.TaskState;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.loop.Timer;
 import io.swarmd.model.task.TaskName;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.time.Duration;
@@ -66,7 +66,7 @@ public final class DriverSecrets implements ProvidedSecrets {
     if (begun != null) {
       return begun.settled;
     }
-    List<Secret> wanted = isAlive(task) ? driven(task, view) : List.of();
+    List<Secret> wanted = TaskStates.onAgent(task) ? driven(task, view) : List.of();
     if (wanted.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
@@ -75,11 +75,6 @@ public final class DriverSecrets implements ProvidedSecrets {
     fetch.outstanding = wanted.size();
     wanted.forEach(secret -> ask(fetch, secret, task));
     return fetch.settled;
-  }
-
-  private static boolean isAlive(Task task) {
-    int state = task.getStatus().getStateValue();
-    return state >= TaskState.ASSIGNED.getNumber() && state <= TaskState.RUNNING.getNumber();
   }
 
   private static List<Secret> driven(Task task, StoreView view) {
@@ -128,7 +123,7 @@ public final class DriverSecrets implements ProvidedSecrets {
 
   /** Forgets the secrets of a task that no longer needs them. */
   public void forget(Task task) {
-    if (!isAlive(task)) {
+    if (!TaskStates.onAgent(task)) {
       forget(task.getId());
     }
   }

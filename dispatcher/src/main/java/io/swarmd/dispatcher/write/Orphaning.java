@@ -4,6 +4,7 @@ import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -22,14 +23,15 @@ public final class Orphaning implements WriteRule<Orphaning.Lost> {
 
   /** The tasks of the node that may be running. */
   public static List<String> tasksOf(StoreView view, String nodeId) {
-    return view.find(Index.TASK_BY_NODE, nodeId).stream().filter(Orphaning::mayRun).map(Task::getId).toList();
+    return view.find(Index.TASK_BY_NODE, nodeId).stream().filter(TaskStates::onAgent).map(Task::getId).toList();
   }
 
   @Override
   public boolean write(Transaction transaction, String taskId, Lost lost) {
     Optional<Task> stored = transaction.get(Table.TASK, taskId);
     if (isDown(transaction, lost.nodeId())) {
-      stored.filter(task -> mayRun(task) && !holdsData(transaction, task)).ifPresent(task -> transaction.update(Table.TASK,
+      stored.filter(task -> TaskStates.onAgent(task) && !holdsData(transaction, task))
+          .ifPresent(task -> transaction.update(Table.TASK,
           task.toBuilder().setStatus(task.getStatus().toBuilder().setState(TaskState.ORPHANED)).build()));
     }
     return stored.isPresent();
@@ -45,10 +47,5 @@ public final class Orphaning implements WriteRule<Orphaning.Lost> {
     return view.get(Table.NODE, nodeId)
         .map(node -> node.getStatus().getState() == NodeStatus.State.DOWN)
         .orElse(false);
-  }
-
-  private static boolean mayRun(Task task) {
-    int state = task.getStatus().getStateValue();
-    return state >= TaskState.ASSIGNED.getNumber() && state <= TaskState.RUNNING.getNumber();
   }
 }

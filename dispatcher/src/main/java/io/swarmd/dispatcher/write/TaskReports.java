@@ -1,6 +1,5 @@
 package io.swarmd.dispatcher.write;
 
-import com.google.protobuf.Timestamp;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
@@ -68,7 +67,7 @@ public final class TaskReports implements WriteRule<TaskStatus> {
 
   private static TaskStatus applied(TaskStatus status, String leaderNodeId, Instant now) {
     return status.toBuilder().setAppliedBy(leaderNodeId)
-        .setAppliedAt(Timestamp.newBuilder().setSeconds(now.getEpochSecond()).setNanos(now.getNano())).build();
+        .setAppliedAt(WireTime.timestamp(now)).build();
   }
 
   private static TaskStatus says(TaskStatus status) {

@@ -38,7 +38,7 @@ public final class NeededItems {
   public NeededItems(StoreView view) {
     this.view = view;
     this.overlays = view.all(Table.NETWORK).stream().filter(NetworkKind::isOverlay).toList();
-    this.ingress = overlays.stream().filter(NetworkKind::isIngress).map(Network::getId).findFirst();
+    this.ingress = overlays.stream().filter(NetworkTraits::ingress).map(Network::getId).findFirst();
     this.tasks = view.all(Table.TASK).stream().flatMap(task -> attached(task).stream()).toList();
   }
 

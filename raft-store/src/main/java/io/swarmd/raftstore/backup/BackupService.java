@@ -13,9 +13,9 @@ import io.swarmd.api.v1.TakeBackupRequest;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.lock.UnlockKey;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.digest.Sha256;
 import io.swarmd.store.StoreView;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
@@ -91,7 +91,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
     boolean open = parts.send(BackupPart.newBuilder().setBegin(BackupBegin.newBuilder()
         .setManifest(frames.manifest()).setRestoreKey(given.isPresent() ? "" : key.text())
         .setMaybeOutdated(outdated)).build());
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.begin();
     long bytes = 0;
     while (open && frames.hasNext()) {
       byte[] frame = frames.next();
@@ -102,14 +102,6 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
     if (open) {
       parts.end(BackupPart.newBuilder().setEnd(BackupEnd.newBuilder()
           .setBytes(bytes).setSha256(ByteString.copyFrom(digest.digest()))).build());
-    }
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("every Java runtime has SHA-256", impossible);
     }
   }
 

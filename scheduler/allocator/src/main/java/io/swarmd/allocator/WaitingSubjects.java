@@ -1,6 +1,7 @@
 package io.swarmd.allocator;
 
 import io.swarmd.allocator.book.Subject;
+import io.swarmd.store.ordered.Multimaps;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,10 +28,7 @@ final class WaitingSubjects {
     Wait wait = bySubject.remove(subject);
     if (wait != null) {
       for (String lack : wait.shortOf) {
-        byLack.computeIfPresent(lack, (key, subjects) -> {
-          subjects.remove(subject);
-          return subjects.isEmpty() ? null : subjects;
-        });
+        Multimaps.remove(byLack, lack, subject);
       }
     }
   }

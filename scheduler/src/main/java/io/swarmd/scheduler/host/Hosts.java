@@ -2,6 +2,7 @@ package io.swarmd.scheduler.host;
 
 import io.swarmd.api.Node;
 import io.swarmd.api.Task;
+import io.swarmd.store.ordered.Multimaps;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -160,10 +161,7 @@ public final class Hosts {
     if (host.activeOf(serviceId) > 0) {
       byService.computeIfAbsent(serviceId, id -> new HashSet<>()).add(host);
     } else {
-      byService.computeIfPresent(serviceId, (id, holders) -> {
-        holders.remove(host);
-        return holders.isEmpty() ? null : holders;
-      });
+      Multimaps.remove(byService, serviceId, host);
     }
   }
 

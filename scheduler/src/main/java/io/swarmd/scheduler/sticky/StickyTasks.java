@@ -14,6 +14,7 @@ import io.swarmd.store.Change;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.ordered.Multimaps;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -142,7 +143,7 @@ public final class StickyTasks {
   public void remove(String taskId) {
     Task task = tasks.isEmpty() ? null : tasks.remove(taskId);
     if (task != null) {
-      drop(bySlot, slotOf(task), taskId);
+      Multimaps.remove(bySlot, slotOf(task), taskId);
       changed.remove(taskId);
       forgetDecision(taskId);
     }
@@ -193,7 +194,7 @@ public final class StickyTasks {
   private void forgetDecision(String taskId) {
     Decided old = decided.remove(taskId);
     if (old != null) {
-      drop(byNode, old.destination().nodeId(), taskId);
+      Multimaps.remove(byNode, old.destination().nodeId(), taskId);
     }
   }
 
@@ -203,9 +204,5 @@ public final class StickyTasks {
 
   private static void put(Map<String, Set<String>> index, String key, String taskId) {
     index.computeIfAbsent(key, none -> new LinkedHashSet<>()).add(taskId);
-  }
-
-  private static void drop(Map<String, Set<String>> index, String key, String taskId) {
-    index.computeIfPresent(key, (same, ids) -> ids.remove(taskId) && ids.isEmpty() ? null : ids);
   }
 }

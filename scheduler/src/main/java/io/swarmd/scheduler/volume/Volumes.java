@@ -14,6 +14,7 @@ import io.swarmd.scheduler.host.Hosts;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.ordered.Multimaps;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,19 +101,12 @@ public final class Volumes {
 
   public void remove(Volume volume) {
     change(volume.getId(), () -> byId.remove(volume.getId()));
-    VolumeSource.of(volume.getSpec()).forEach(source -> remove(bySource, source, volume.getId()));
+    VolumeSource.of(volume.getSpec()).forEach(source -> Multimaps.remove(bySource, source, volume.getId()));
     position++;
   }
 
   private static <K> void put(Map<K, Set<String>> index, K key, String volumeId) {
     index.computeIfAbsent(key, none -> new TreeSet<>()).add(volumeId);
-  }
-
-  private static <K> void remove(Map<K, Set<String>> index, K key, String volumeId) {
-    index.computeIfPresent(key, (same, volumes) -> {
-      volumes.remove(volumeId);
-      return volumes.isEmpty() ? null : volumes;
-    });
   }
 
   /** Counts the task as a user of its volumes, if it may run. */
@@ -145,7 +139,7 @@ public final class Volumes {
   }
 
   private void change(String volumeId, Runnable change) {
-    places(volumeId).forEach(node -> remove(byNode, node, volumeId));
+    places(volumeId).forEach(node -> Multimaps.remove(byNode, node, volumeId));
     change.run();
     places(volumeId).forEach(node -> put(byNode, node, volumeId));
     Volume volume = byId.get(volumeId);

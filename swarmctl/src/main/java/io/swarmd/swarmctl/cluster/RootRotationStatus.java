@@ -4,16 +4,15 @@ import com.google.protobuf.ByteString;
 import io.swarmd.api.Cluster;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.Node;
-import io.swarmd.api.NodeStatus;
+import io.swarmd.model.digest.Sha256;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.lookup.Names;
 import java.io.ByteArrayInputStream;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -54,11 +53,7 @@ record RootRotationStatus(String targetDigest, int nodes, List<Node> waiting) {
 
   /** Returns the digest that identifies a root in join tokens. */
   static String digest(ByteString pem) {
-    try {
-      return "sha256:" + HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(pem.toByteArray()));
-    } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException(impossible);
-    }
+    return "sha256:" + Sha256.hex(pem.toByteArray());
   }
 
   String line() {
@@ -69,7 +64,7 @@ record RootRotationStatus(String targetDigest, int nodes, List<Node> waiting) {
   String json() {
     return "{\n  \"nodes\": " + nodes + ",\n  \"rotated\": " + (nodes - waiting.size())
         + ",\n  \"waiting\": " + ids(waiting) + ",\n  \"down\": "
-        + ids(waiting.stream().filter(RootRotationStatus::isDown).toList()) + "\n}";
+        + ids(waiting.stream().filter(NodeFitness::down).toList()) + "\n}";
   }
 
   private static String ids(List<Node> nodes) {
@@ -82,18 +77,14 @@ record RootRotationStatus(String targetDigest, int nodes, List<Node> waiting) {
       return "";
     }
     List<Node> sorted = waiting.stream()
-        .sorted((one, other) -> Boolean.compare(isDown(other), isDown(one))).toList();
+        .sorted((one, other) -> Boolean.compare(NodeFitness.down(other), NodeFitness.down(one))).toList();
     String names = sorted.stream().limit(SHOWN)
-        .map(node -> name(node) + (isDown(node) ? " (down)" : "")).collect(Collectors.joining(", "));
+        .map(node -> name(node) + (NodeFitness.down(node) ? " (down)" : "")).collect(Collectors.joining(", "));
     return "; waiting for " + names + (sorted.size() > SHOWN ? " and " + (sorted.size() - SHOWN) + " more" : "");
   }
 
-  static boolean isDown(Node node) {
-    return node.getStatus().getState() == NodeStatus.State.DOWN;
-  }
-
   boolean waitsForDownNodes() {
-    return waiting.stream().anyMatch(RootRotationStatus::isDown);
+    return waiting.stream().anyMatch(NodeFitness::down);
   }
 
   private static String name(Node node) {

@@ -7,6 +7,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.swarmd.api.Platform;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.connection.ApiEndpoint;
+import io.swarmd.swarmctl.connection.DockerContext;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
@@ -80,14 +81,15 @@ public final class RegistryImages {
     } catch (InvalidProtocolBufferException malformed) {
       throw new UnknownImageException("the Engine's answer cannot be read");
     }
-    String digest = text(field(json.build(), "Descriptor"), "digest");
+    String digest = DockerContext.text(field(json.build(), "Descriptor"), "digest");
     if (digest.isEmpty()) {
-      String reason = text(json.build(), "message");
+      String reason = DockerContext.text(json.build(), "message");
       throw new UnknownImageException(reason.isEmpty() ? "the Engine does not say it" : reason);
     }
     List<Value> platforms = json.getFieldsOrDefault("Platforms", Value.getDefaultInstance()).getListValue().getValuesList();
     return new RegistryImage(digest, platforms.stream().map(Value::getStructValue).map(platform -> Platform.newBuilder()
-        .setOs(text(platform, "os")).setArchitecture(architecture(text(platform, "architecture"))).build()).toList());
+        .setOs(DockerContext.text(platform, "os"))
+        .setArchitecture(architecture(DockerContext.text(platform, "architecture"))).build()).toList());
   }
 
   /** Nodes report ARM variants in several ways, so docker omits this architecture. */
@@ -97,9 +99,5 @@ public final class RegistryImages {
 
   private static Struct field(Struct object, String name) {
     return object.getFieldsOrDefault(name, Value.getDefaultInstance()).getStructValue();
-  }
-
-  private static String text(Struct object, String name) {
-    return object.getFieldsOrDefault(name, Value.getDefaultInstance()).getStringValue();
   }
 }

@@ -56,14 +56,14 @@ final class DeviceFlow {
   private Struct start() throws IOException {
     Struct code = post(provider.getDeviceAuthorizationEndpoint(), Map.of("scope", String.join(" ", provider.getScopesList()),
         "code_challenge", Sha256.base64Url(verifier), "code_challenge_method", "S256"));
-    if (text(code, "device_code").isEmpty()) {
+    if (DockerContext.text(code, "device_code").isEmpty()) {
       throw refusal(code);
     }
-    String whole = text(code, "verification_uri_complete");
+    String whole = DockerContext.text(code, "verification_uri_complete");
     // Google has its own name for it.
-    String page = text(code, code.containsFields("verification_uri") ? "verification_uri" : "verification_url");
+    String page = DockerContext.text(code, code.containsFields("verification_uri") ? "verification_uri" : "verification_url");
     String advice = "Open " + (whole.isEmpty() ? page : whole) + " in a browser, and "
-        + (whole.isEmpty() ? "enter" : "confirm") + " the code " + text(code, "user_code");
+        + (whole.isEmpty() ? "enter" : "confirm") + " the code " + DockerContext.text(code, "user_code");
     in.err().println(advice.replaceAll("[\\p{Cc}\\p{Cf}]", " ")); // the provider must not control the terminal
     in.err().flush();
     return code;
@@ -77,16 +77,16 @@ final class DeviceFlow {
       in.sleep(interval);
       try {
         Struct answer = post(provider.getTokenEndpoint(), Map.of("grant_type", "urn:ietf:params:oauth:grant-type:device_code",
-            "device_code", text(code, "device_code"), "code_verifier", verifier));
+            "device_code", DockerContext.text(code, "device_code"), "code_verifier", verifier));
         failures = 0;
-        switch (text(answer, "error")) {
+        switch (DockerContext.text(answer, "error")) {
           case "" -> {
-            if (text(answer, "id_token").isEmpty()) {
+            if (DockerContext.text(answer, "id_token").isEmpty()) {
               throw new CommandException("the provider gave no ID token: the client " + provider.getClientId()
                   + " needs the scope openid there");
             }
-            return IssueUserCertificateRequest.newBuilder().setIdToken(text(answer, "id_token"))
-                .setAccessToken(text(answer, "access_token"));
+            return IssueUserCertificateRequest.newBuilder().setIdToken(DockerContext.text(answer, "id_token"))
+                .setAccessToken(DockerContext.text(answer, "access_token"));
           }
           case "authorization_pending" -> { }
           case "slow_down" -> interval = interval.plus(USUAL_INTERVAL);
@@ -104,8 +104,8 @@ final class DeviceFlow {
   }
 
   private CommandException refusal(Struct answer) {
-    String error = text(answer, "error");
-    String detail = text(answer, "error_description");
+    String error = DockerContext.text(answer, "error");
+    String detail = DockerContext.text(answer, "error_description");
     return new CommandException((switch (error) {
       case "access_denied", "authorization_declined" -> "the login was denied at the provider";
       case "invalid_client", "unauthorized_client" -> "the provider does not accept the client " + provider.getClientId()
@@ -125,10 +125,6 @@ final class DeviceFlow {
       throw new IOException(url + " answers with the status " + answer.status() + " and no JSON", other);
     }
     throw new IOException(url + " answers with the status " + answer.status());
-  }
-
-  private static String text(Struct json, String name) {
-    return DockerContext.text(json, name);
   }
 
   private static Duration seconds(Struct json, String name, Duration usual) {

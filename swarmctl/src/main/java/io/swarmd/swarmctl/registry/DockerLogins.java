@@ -3,11 +3,13 @@ package io.swarmd.swarmctl.registry;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
-import com.google.protobuf.util.JsonFormat;
+import com.google.protobuf.util.Values;
+import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.text.PastedText;
 import io.swarmd.model.text.SavedText;
 import io.swarmd.proto.CredentialHelper;
 import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.connection.DockerContext;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -60,7 +62,7 @@ public final class DockerLogins {
 
   private static StoredLogins read(String source, String json) {
     try {
-      return new StoredLogins(source, json.isBlank() ? Struct.getDefaultInstance() : Json.parse(json));
+      return new StoredLogins(source, json.isBlank() ? Struct.getDefaultInstance() : DockerContext.parse(json));
     } catch (InvalidProtocolBufferException malformed) {
       throw new CommandException(source + " is not the JSON that the docker CLI writes: see 'docker login'");
     }
@@ -68,7 +70,7 @@ public final class DockerLogins {
 
   /** Returns the login as managers and nodes expect it: a JSON object in base64. */
   public Optional<String> find(Registry registry) {
-    return given.find(registry).or(() -> kept(registry)).map(DockerLogins::encode);
+    return given.find(registry).or(() -> kept(registry)).map(RegistryLogin::encode);
   }
 
   /** Whether the login comes from a credential helper. */
@@ -77,8 +79,8 @@ public final class DockerLogins {
   }
 
   private String helper(Registry registry) {
-    String own = Json.text(Json.object(stored.configuration(), "credHelpers"), registry.key());
-    return own.isEmpty() ? Json.text(stored.configuration(), "credsStore") : own;
+    String own = DockerContext.text(Json.object(stored.configuration(), "credHelpers"), registry.key());
+    return own.isEmpty() ? DockerContext.text(stored.configuration(), "credsStore") : own;
   }
 
   private Optional<Struct> kept(Registry registry) {
@@ -88,7 +90,7 @@ public final class DockerLogins {
     CredentialHelper program = new CredentialHelper(helper(registry), HELPER_SECONDS);
     try {
       Optional<String> answer = program.ask(registry.key(), environment.apply("PATH").orElse(""), Map.of());
-      return answer.isEmpty() ? Optional.empty() : Optional.of(ofHelper(registry, Json.parse(answer.get())));
+      return answer.isEmpty() ? Optional.empty() : Optional.of(ofHelper(registry, DockerContext.parse(answer.get())));
     } catch (InvalidProtocolBufferException _) {
       throw new CommandException(program.unreadable().getMessage());
     } catch (IOException unanswered) {
@@ -97,18 +99,9 @@ public final class DockerLogins {
   }
 
   private static Struct ofHelper(Registry registry, Struct answer) {
-    String user = Json.text(answer, "Username");
-    String secret = Json.text(answer, "Secret");
+    String user = DockerContext.text(answer, "Username");
+    String secret = DockerContext.text(answer, "Secret");
     return user.equals(CredentialHelper.TOKEN) ? Json.withToken(registry, secret) : Json.withPassword(registry, user, secret);
-  }
-
-  private static String encode(Struct login) {
-    try {
-      String json = JsonFormat.printer().omittingInsignificantWhitespace().print(login);
-      return Base64.getUrlEncoder().encodeToString(json.getBytes(StandardCharsets.UTF_8));
-    } catch (InvalidProtocolBufferException impossible) {
-      throw new IllegalStateException(impossible);
-    }
   }
 
   /**
@@ -126,15 +119,15 @@ public final class DockerLogins {
 
     /** User name and password can be separate fields; if both are together in base64, that field is used. */
     private Optional<Struct> login(Registry registry, Struct stored) {
-      String token = Json.text(stored, "identitytoken");
+      String token = DockerContext.text(stored, "identitytoken");
       if (!token.isEmpty()) {
         return Optional.of(Json.withToken(registry, token));
       }
-      String together = PastedText.word(Json.text(stored, "auth"));
-      String user = Json.text(stored, "username");
+      String together = PastedText.word(DockerContext.text(stored, "auth"));
+      String user = DockerContext.text(stored, "username");
       if (together.isEmpty()) {
         return user.isEmpty() ? Optional.empty()
-            : Optional.of(Json.withPassword(registry, user, Json.text(stored, "password")));
+            : Optional.of(Json.withPassword(registry, user, DockerContext.text(stored, "password")));
       }
       String[] parts = decode(together).split(":", 2);
       if (parts.length < 2 || parts[0].isEmpty()) {
@@ -161,29 +154,14 @@ public final class DockerLogins {
 
     private Json() {}
 
-    static Struct parse(String json) throws InvalidProtocolBufferException {
-      Struct.Builder object = Struct.newBuilder();
-      JsonFormat.parser().merge(json, object);
-      return object.build();
-    }
-
     static Struct withPassword(Registry registry, String user, String password) {
-      return Struct.newBuilder().putFields("username", value(user)).putFields("password", value(password))
-          .putFields("serveraddress", value(registry.key())).build();
+      return Struct.newBuilder().putFields("username", Values.of(user)).putFields("password", Values.of(password))
+          .putFields("serveraddress", Values.of(registry.key())).build();
     }
 
     static Struct withToken(Registry registry, String token) {
-      return Struct.newBuilder().putFields("identitytoken", value(token))
-          .putFields("serveraddress", value(registry.key())).build();
-    }
-
-    private static Value value(String text) {
-      return Value.newBuilder().setStringValue(text).build();
-    }
-
-    /** Returns a text field; empty when it is missing. */
-    static String text(Struct object, String name) {
-      return object.getFieldsOrDefault(name, Value.getDefaultInstance()).getStringValue();
+      return Struct.newBuilder().putFields("identitytoken", Values.of(token))
+          .putFields("serveraddress", Values.of(registry.key())).build();
     }
 
     /** Returns an object field; empty when it is missing. */

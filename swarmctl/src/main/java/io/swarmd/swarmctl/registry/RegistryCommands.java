@@ -3,8 +3,8 @@ package io.swarmd.swarmctl.registry;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
-import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
+import com.google.protobuf.util.Values;
 import io.swarmd.api.CreateSecretRequest;
 import io.swarmd.api.ListSecretsRequest;
 import io.swarmd.api.RemoveSecretRequest;
@@ -91,17 +91,13 @@ public final class RegistryCommands {
   }
 
   private static String typed(Invocation in) {
-    Struct.Builder login = Struct.newBuilder().putFields("username", value(in.text(USER.name())))
-        .putFields("password", value(password(in)));
+    Struct.Builder login = Struct.newBuilder().putFields("username", Values.of(in.text(USER.name())))
+        .putFields("password", Values.of(password(in)));
     try {
       return JsonFormat.printer().omittingInsignificantWhitespace().print(login);
     } catch (InvalidProtocolBufferException impossible) {
       throw new IllegalStateException(impossible);
     }
-  }
-
-  private static Value value(String text) {
-    return Value.newBuilder().setStringValue(text).build();
   }
 
   private static String password(Invocation in) {

@@ -1,7 +1,7 @@
 package io.swarmd.swarmctl.service;
 
 import com.google.protobuf.Struct;
-import com.google.protobuf.Value;
+import com.google.protobuf.util.Values;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.GetResourceRequest;
@@ -37,8 +37,8 @@ final class VersionCommands {
       .column("Update", row -> row.shown.update());
 
   private static final Listing<SpecDifference> DIFFERENCES = Listing.<SpecDifference>of(2, SpecDifference::field,
-      one -> Output.json(Struct.newBuilder().putFields("field", text(one.field())).putFields("before", text(one.before()))
-          .putFields("after", text(one.after())).build()))
+      one -> Output.json(Struct.newBuilder().putFields("field", Values.of(one.field()))
+          .putFields("before", Values.of(one.before())).putFields("after", Values.of(one.after())).build()))
       .column("Field", SpecDifference::field)
       .column("Before", SpecDifference::before)
       .column("After", SpecDifference::after);
@@ -54,10 +54,6 @@ final class VersionCommands {
   static Command diff() {
     return Command.of("diff", "Show how two versions of a service differ", "<service ID> [<version> [<version>]]",
         ArgumentRule.some("service ID missing"), DIFFERENCES.flags(), in -> DIFFERENCES.show(in, () -> differences(in)));
-  }
-
-  private static Value text(String text) {
-    return Value.newBuilder().setStringValue(text).build();
   }
 
   private static List<Row> rows(Invocation in) {

@@ -2,6 +2,7 @@ package io.swarmd.swarmd.check;
 
 import com.sun.security.auth.module.UnixSystem;
 import io.swarmd.agent.system.ProgramOutput;
+import io.swarmd.agent.system.Sockets;
 import io.swarmd.identity.file.StateDirectory;
 import io.swarmd.identity.file.StoredNode;
 import io.swarmd.identity.remote.KnownManager;
@@ -12,7 +13,6 @@ import io.swarmd.network.NodeNetworks;
 import io.swarmd.network.kernel.linux.LinuxKernel;
 import io.swarmd.swarmd.flags.InstalledOptions;
 import io.swarmd.swarmd.flags.Options;
-import io.swarmd.swarmd.leave.LeaveCommand;
 import io.swarmd.swarmd.leave.NodeSocket;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ public final class CheckCommand {
     show(out, List.of(LocalChecks.engine(options)));
     show(out, LocalChecks.kernel(options));
     show(out, new Firewalls(ProgramOutput::of).check(ports));
-    if (!hasNetworks && !LeaveCommand.answers(NodeSocket.in(options.stateDirectory))) {
+    if (!hasNetworks && !Sockets.isServed(NodeSocket.in(options.stateDirectory))) {
       show(out, LocalChecks.freePorts(ports));
     }
     show(out, List.of(LocalChecks.clock(), LocalChecks.disk(options.stateDirectory)));

@@ -1,5 +1,6 @@
 package io.swarmd.swarmd.leave;
 
+import io.swarmd.agent.system.Sockets;
 import io.swarmd.identity.file.StateDirectory;
 import io.swarmd.swarmd.executor.Leftovers;
 import io.swarmd.swarmd.flags.InstalledOptions;
@@ -29,7 +30,7 @@ public final class CleanCommand {
     if (!Files.isDirectory(stateDirectory)) {
       throw new IllegalArgumentException("--state-dir: " + stateDirectory + " is not a directory");
     }
-    if (LeaveCommand.answers(NodeSocket.in(stateDirectory))) {
+    if (Sockets.isServed(NodeSocket.in(stateDirectory))) {
       throw new IllegalStateException(
           "swarmd is running on " + stateDirectory + ": stop it first, with 'systemctl stop swarmd swarmd.socket'");
     }

@@ -3,6 +3,7 @@ package io.swarmd.swarmd.leave;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.swarmd.agent.system.Sockets;
 import io.swarmd.api.v1.DepartureGrpc;
 import io.swarmd.api.v1.LeaveSwarmProgress;
 import io.swarmd.api.v1.LeaveSwarmRequest;
@@ -12,10 +13,7 @@ import io.swarmd.identity.file.StateDirectory;
 import io.swarmd.identity.file.StoredNode;
 import io.swarmd.identity.transport.ControlSocket;
 import io.swarmd.swarmd.executor.Leftovers;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.net.UnixDomainSocketAddress;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
@@ -45,19 +43,10 @@ public final class LeaveCommand {
    */
   public void run(PrintStream out, PrintStream warnings) {
     Path socket = NodeSocket.in(stateDirectory);
-    if (answers(socket)) {
+    if (Sockets.isServed(socket)) {
       ask(socket, out, warnings);
     } else {
       erase(out, warnings);
-    }
-  }
-
-  /** Whether a daemon listens at a node's socket. */
-  public static boolean answers(Path socket) {
-    try (SocketChannel probe = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-      return probe.isConnected();
-    } catch (IOException | IllegalArgumentException nobody) {
-      return false;
     }
   }
 

@@ -21,6 +21,7 @@ import io.swarmd.api.v1.ReadObjectsRequest;
 import io.swarmd.api.v1.ReplicaGrpc;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.digest.Sha256;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.proto.CallingUser;
@@ -34,7 +35,6 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.Map;
@@ -108,7 +108,7 @@ public final class ReplicaService extends ReplicaGrpc.ReplicaImplBase {
 
     /** In hexadecimal. */
     static String of(StoreView view) {
-      MessageDigest digest = sha256();
+      MessageDigest digest = Sha256.begin();
       CodedOutputStream out =
           CodedOutputStream.newInstance(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
       out.useDeterministicSerialization(); // maps have no defined order
@@ -124,14 +124,6 @@ public final class ReplicaService extends ReplicaGrpc.ReplicaImplBase {
         throw new UncheckedIOException("a digest takes everything", impossible);
       }
       return HexFormat.of().formatHex(digest.digest());
-    }
-
-    private static MessageDigest sha256() {
-      try {
-        return MessageDigest.getInstance("SHA-256");
-      } catch (NoSuchAlgorithmException impossible) {
-        throw new IllegalStateException("every Java runtime has SHA-256", impossible);
-      }
     }
   }
 

@@ -92,11 +92,6 @@ public final class EnginePlugins implements DriverSource {
         log.debug("plug-ins cannot be read: they are when the Engine is back", away);
       }
     }
-
-    @Override
-    public void close() {
-      end.complete(null);
-    }
   }
 
   @Override

@@ -82,7 +82,7 @@ final class Sockets implements Transport, AutoCloseable {
   }
 
   private static InetSocketAddress socketAddress(Address address) throws IOException {
-    return new InetSocketAddress(InetAddress.getByAddress(Address.bytes(address.ip())), address.port());
+    return new InetSocketAddress(InetAddress.getByAddress(address.ip().bytes()), address.port());
   }
 
   void keys(Keyring newKeys) {

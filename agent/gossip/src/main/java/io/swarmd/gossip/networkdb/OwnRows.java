@@ -4,10 +4,7 @@ import com.google.protobuf.ByteString;
 import io.swarmd.gossip.Endpoint;
 import io.swarmd.gossip.wire.proto.TableEvent;
 import io.swarmd.loop.Environment;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
+import io.swarmd.model.digest.Sha256;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
@@ -72,11 +69,6 @@ final class OwnRows {
 
   /** Creates a key like those of Engines. It differs between members that announce the same endpoint. */
   private String key(String network, String id) {
-    String text = String.join("/", view.me(), network, id, Long.toString(keys++));
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException(impossible);
-    }
+    return Sha256.hex(String.join("/", view.me(), network, id, Long.toString(keys++)));
   }
 }

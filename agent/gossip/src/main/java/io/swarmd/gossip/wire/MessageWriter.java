@@ -37,7 +37,7 @@ public final class MessageWriter {
           ping.sourceName(), ping.source());
       case IndirectPing ping -> source(new Packer(Type.INDIRECT_PING).map(8).put("Nack", ping.nack()).put("Node", ping.target())
           .put("Port", ping.targetAddress().port()).put("SeqNo", ping.number()), ping.sourceName(), ping.source())
-          .put("Target", Address.bytes(ping.targetAddress().ip()));
+          .put("Target", ping.targetAddress().ip().bytes());
       case Ack ack -> new Packer(Type.ACK).map(2).putNil("Payload").put("SeqNo", ack.number());
       case Nack nack -> new Packer(Type.NACK).map(1).put("SeqNo", nack.number());
       case Alive alive -> member(new Packer(Type.ALIVE).map(6), "Node", alive, Optional.empty());
@@ -50,7 +50,7 @@ public final class MessageWriter {
   }
 
   private static Packer source(Packer packer, String name, Optional<Address> source) {
-    return packer.put("SourceAddr", source.map(address -> Address.bytes(address.ip())).orElse(new byte[0]))
+    return packer.put("SourceAddr", source.map(address -> address.ip().bytes()).orElse(new byte[0]))
         .put("SourceNode", name).put("SourcePort", source.map(Address::port).orElse(0));
   }
 
@@ -59,7 +59,7 @@ public final class MessageWriter {
   }
 
   private static Packer member(Packer packer, String nameOfName, Alive member, Optional<Message.Health> health) {
-    packer.put("Addr", Address.bytes(member.address().ip())).put("Incarnation", member.incarnation())
+    packer.put("Addr", member.address().ip().bytes()).put("Incarnation", member.incarnation())
         .put("Meta", member.meta().toByteArray()).put(nameOfName, member.name()).put("Port", member.address().port());
     health.ifPresent(state -> packer.put("State", state.number));
     return packer.put("Vsn", member.versions().toByteArray());

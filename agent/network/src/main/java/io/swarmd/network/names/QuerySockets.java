@@ -1,8 +1,7 @@
 package io.swarmd.network.names;
 
+import io.swarmd.agent.system.Sockets;
 import io.swarmd.network.kernel.NetworkNamespace;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.Channel;
 import java.nio.channels.DatagramChannel;
@@ -18,20 +17,12 @@ record QuerySockets(InetSocketAddress address, DatagramChannel packets, ServerSo
     try {
       return new QuerySockets(address, packets, namespace.listen(address));
     } catch (RuntimeException refused) {
-      close(packets);
+      Sockets.close(packets);
       throw refused;
     }
   }
 
   List<Channel> channels() {
     return List.of(packets, connections);
-  }
-
-  private static void close(Channel channel) {
-    try {
-      channel.close();
-    } catch (IOException impossible) {
-      throw new UncheckedIOException(impossible);
-    }
   }
 }

@@ -1,17 +1,16 @@
 package io.swarmd.network.probe;
 
+import io.swarmd.agent.system.Sockets;
 import io.swarmd.api.v1.ProbeAnswer;
 import io.swarmd.api.v1.ProbeTarget;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.kernel.NetworkNamespace;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channel;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -137,7 +136,7 @@ final class ProbeRun implements AutoCloseable {
 
     /** Uses a new socket for each packet, so that a late answer to an earlier one does not count. */
     private void send() {
-      datagrams.ifPresent(ProbeRun::close);
+      datagrams.ifPresent(Sockets::close);
       DatagramChannel channel = namespace.datagram(own());
       datagrams = Optional.of(channel);
       int largest = mtu - (address.isIpv4() ? IPV4_HEADERS : IPV6_HEADERS);
@@ -180,7 +179,7 @@ final class ProbeRun implements AutoCloseable {
     }
 
     private void proceedNow() {
-      datagrams.ifPresent(ProbeRun::close);
+      datagrams.ifPresent(Sockets::close);
       open.remove(this);
       due = Duration.ZERO;
       open.add(this);
@@ -216,22 +215,14 @@ final class ProbeRun implements AutoCloseable {
         isAnswered = false;
       }
       if (isAnswered) {
-        connection.ifPresent(ProbeRun::close);
+        connection.ifPresent(Sockets::close);
         test = test.answeredByTcp(microsecondsSince(connectedAt));
       }
     }
 
     void close() {
-      datagrams.ifPresent(ProbeRun::close);
-      connection.ifPresent(ProbeRun::close);
-    }
-  }
-
-  private static void close(Channel channel) {
-    try {
-      channel.close();
-    } catch (IOException impossible) {
-      throw new UncheckedIOException(impossible);
+      datagrams.ifPresent(Sockets::close);
+      connection.ifPresent(Sockets::close);
     }
   }
 }

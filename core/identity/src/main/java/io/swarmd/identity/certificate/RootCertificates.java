@@ -2,12 +2,10 @@ package io.swarmd.identity.certificate;
 
 import io.swarmd.identity.IdentityException;
 import io.swarmd.model.certificate.CertificateText;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
+import io.swarmd.model.digest.Sha256;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -65,11 +63,7 @@ public final class RootCertificates {
 
   /** The SHA-256 of an unparsed bundle. */
   public static String digestHex(byte[] bundle) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bundle));
-    } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException(impossible);
-    }
+    return Sha256.hex(bundle);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.swarmd.model.address;
 
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -44,6 +45,12 @@ public record IpAddress(long high, long low) implements Comparable<IpAddress> {
   /** The 32 bits of an IPv4 address. */
   public long ipv4Bits() {
     return low & IPV4_MASK;
+  }
+
+  /** In network order: 4 bytes for IPv4, otherwise 16. */
+  public byte[] bytes() {
+    return isIpv4() ? ByteBuffer.allocate(4).putInt((int) ipv4Bits()).array()
+        : ByteBuffer.allocate(16).putLong(high).putLong(low).array();
   }
 
   public AddressFamily family() {

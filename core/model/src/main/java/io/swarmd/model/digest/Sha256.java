@@ -25,12 +25,18 @@ public final class Sha256 {
     return HexFormat.of().formatHex(of(text));
   }
 
+  /** In lower case. */
+  public static String hex(byte[] bytes) {
+    return HexFormat.of().formatHex(begin().digest(bytes));
+  }
+
   /** Of the text in UTF-8, without padding, as a PKCE challenge is written. */
   public static String base64Url(String text) {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(of(text));
   }
 
-  private static byte[] of(String text) {
+  /** Of the text in UTF-8. */
+  public static byte[] of(String text) {
     return begin().digest(text.getBytes(StandardCharsets.UTF_8));
   }
 }

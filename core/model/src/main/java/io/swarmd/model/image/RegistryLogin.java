@@ -2,6 +2,7 @@ package io.swarmd.model.image;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
+import com.google.protobuf.StructOrBuilder;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
 import io.swarmd.api.SecretSpec;
@@ -89,7 +90,8 @@ public final class RegistryLogin {
     return ImageName.of(spec.getTask().getContainer().getImage()).host();
   }
 
-  private static String encode(Struct.Builder login) {
+  /** As Engines expect a login. */
+  public static String encode(StructOrBuilder login) {
     try {
       return Base64.getUrlEncoder().encodeToString(
           JsonFormat.printer().omittingInsignificantWhitespace().print(login).getBytes(StandardCharsets.UTF_8));

@@ -1,7 +1,9 @@
 package io.swarmd.model.network;
 
+import io.swarmd.api.EndpointSpec;
 import io.swarmd.api.Network;
 import io.swarmd.api.NetworkSpec;
+import io.swarmd.api.PortConfig.PublishMode;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
 import java.util.Collection;
@@ -34,6 +36,11 @@ public final class NetworkTraits {
     return network.getSpec().getIngress()
         || network.getSpec().getAnnotations().getName().equals("ingress")
             && network.getSpec().getAnnotations().containsLabels(INTERNAL_LABEL);
+  }
+
+  /** Whether the endpoint publishes a port in ingress mode. */
+  public static boolean needsIngress(EndpointSpec endpoint) {
+    return endpoint.getPortsList().stream().anyMatch(port -> port.getPublishMode() == PublishMode.INGRESS);
   }
 
   /** Whether its tasks also have IPv6 addresses. Earlier releases gave some networks none although requested. */

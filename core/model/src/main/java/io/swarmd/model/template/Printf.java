@@ -54,9 +54,7 @@ final class Printf {
   }
 
   private void put(String piece) {
-    budget.spend(piece.length());
-    budget.checkOutput(output.length() + piece.length());
-    output.append(piece);
+    Printing.append(output, piece, budget);
   }
 
   private void directive() {

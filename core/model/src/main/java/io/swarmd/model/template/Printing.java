@@ -62,7 +62,7 @@ final class Printing {
     return printed.append('\n').toString();
   }
 
-  private static void append(StringBuilder printed, String piece, Budget budget) {
+  static void append(StringBuilder printed, String piece, Budget budget) {
     budget.spend(piece.length());
     budget.checkOutput(printed.length() + piece.length());
     printed.append(piece);

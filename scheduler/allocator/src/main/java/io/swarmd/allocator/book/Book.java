@@ -8,6 +8,7 @@ import io.swarmd.api.PortConfig.Protocol;
 import io.swarmd.model.address.AddressFamily;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.port.PortNumber;
+import io.swarmd.store.ordered.Multimaps;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -208,10 +209,7 @@ public final class Book {
 
   private void release(Subject subject, Claim claim) {
     count(subject, claim, -1);
-    held.computeIfPresent(subject, (key, claims) -> {
-      claims.remove(claim);
-      return claims.isEmpty() ? null : claims;
-    });
+    Multimaps.remove(held, subject, claim);
     switch (claim) {
       case Claim.Address address -> network(address.networkId()).ifPresent(n -> n.release(address.address()));
       case Claim.Port port -> ports.release(port.port());

@@ -2,10 +2,8 @@ package io.swarmd.allocator.pool;
 
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.model.digest.Sha256;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -48,12 +46,7 @@ public final class LocalSubnets {
 
   /** A pseudo-random number that depends only on the text. */
   private static long drawnFrom(String text, int bits) {
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-      return ByteBuffer.wrap(digest).getLong() >>> Long.SIZE - bits;
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException(impossible);
-    }
+    return ByteBuffer.wrap(Sha256.of(text)).getLong() >>> Long.SIZE - bits;
   }
 
   public Subnet prefix() {

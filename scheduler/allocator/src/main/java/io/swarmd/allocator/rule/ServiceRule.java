@@ -15,6 +15,7 @@ import io.swarmd.api.Service;
 import io.swarmd.model.address.AddressFamily;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.port.PortIdentity;
 import io.swarmd.model.port.PortNumber;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ public final class ServiceRule {
   /** The ingress network first, then those of the spec in their order. */
   private static Set<String> wantedNetworks(Service service, Optional<AllocatedNetwork> ingress) {
     Set<String> wanted = new LinkedHashSet<>();
-    if (Attachments.needsIngress(service.getSpec().getEndpoint())) {
+    if (NetworkTraits.needsIngress(service.getSpec().getEndpoint())) {
       wanted.add(ingress.map(network -> network.network().getId())
           .orElseThrow(() -> new UnavailableException(Lack.INGRESS, "ingress network is missing")));
     }

@@ -13,6 +13,7 @@ import io.swarmd.api.TaskStatus;
 import io.swarmd.model.address.AddressFamily;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.time.WireTime;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -68,7 +69,7 @@ public final class TaskRule {
       return task.getNetworksList().stream().map(TaskRule::again).toList();
     }
     Stream<NetworkAttachmentConfig> ofIngress = service
-        .filter(s -> Attachments.needsIngress(s.getSpec().getEndpoint())).flatMap(s -> ingress).stream()
+        .filter(s -> NetworkTraits.needsIngress(s.getSpec().getEndpoint())).flatMap(s -> ingress).stream()
         .map(network -> NetworkAttachmentConfig.newBuilder().setTarget(network.network().getId()).build());
     List<NetworkAttachmentConfig> own = task.getSpec().getNetworksCount() > 0 ? task.getSpec().getNetworksList()
         : service.map(s -> s.getSpec().getNetworksList()).orElse(List.of());

@@ -8,6 +8,7 @@ import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.ordered.Multimaps;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -81,8 +82,8 @@ public final class DelayedStarts {
     if (start != null) {
       queue.remove(start);
       start.awaited().ifPresent(awaited -> {
-        drop(byAwaitedTask, awaited.taskId(), taskId);
-        drop(byAwaitedNode, awaited.nodeId(), taskId);
+        Multimaps.remove(byAwaitedTask, awaited.taskId(), taskId);
+        Multimaps.remove(byAwaitedNode, awaited.nodeId(), taskId);
       });
     }
   }
@@ -94,10 +95,6 @@ public final class DelayedStarts {
       byAwaitedTask.computeIfAbsent(awaited.taskId(), id -> new HashSet<>()).add(start.taskId());
       byAwaitedNode.computeIfAbsent(awaited.nodeId(), id -> new HashSet<>()).add(start.taskId());
     });
-  }
-
-  private static void drop(Map<String, Set<String>> index, String key, String taskId) {
-    index.computeIfPresent(key, (id, tasks) -> tasks.remove(taskId) && tasks.isEmpty() ? null : tasks);
   }
 
   /** The slots of the starts that became due. Each start is returned once. */

@@ -2,7 +2,6 @@ package io.swarmd.controlapi.network;
 
 import io.swarmd.api.EndpointSpec;
 import io.swarmd.api.Network;
-import io.swarmd.api.PortConfig.PublishMode;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -27,6 +26,6 @@ public final class Ingress {
 
   /** Whether the endpoint publishes a port in ingress mode. */
   public static boolean neededBy(EndpointSpec endpoint) {
-    return endpoint.getPortsList().stream().anyMatch(port -> port.getPublishMode() == PublishMode.INGRESS);
+    return NetworkTraits.needsIngress(endpoint);
   }
 }

@@ -39,4 +39,9 @@ public abstract class AnswerStream<T> implements ResultCallback<T> {
   public void onComplete() {
     end.complete(null);
   }
+
+  @Override
+  public void close() {
+    end.complete(null);
+  }
 }

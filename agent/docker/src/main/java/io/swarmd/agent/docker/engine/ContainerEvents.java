@@ -131,11 +131,6 @@ public final class ContainerEvents implements AutoCloseable {
         wakeUp(event.getActor().getAttributes().getOrDefault(taskLabel, ""));
       }
     }
-
-    @Override
-    public void close() {
-      end.complete(null);
-    }
   }
 
   /** Checks all conditions for a task. */

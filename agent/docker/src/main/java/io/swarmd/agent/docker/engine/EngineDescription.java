@@ -97,13 +97,13 @@ public final class EngineDescription {
     if (builtIn != null) {
       builtIn.forEach((type, names) -> {
         if (names != null) {
-          names.forEach(name -> plugins.add(plugin(type, name)));
+          names.forEach(name -> plugins.add(MachineDescription.plugin(type, name)));
         }
       });
     }
     // Every Engine lists this driver. If it was missing, tasks with such networks would wait without a reason; so they come here
     // and are refused with one.
-    plugins.add(plugin("Network", "overlay"));
+    plugins.add(MachineDescription.plugin("Network", "overlay"));
     added.forEach(plugin -> addTo(plugins, plugin));
     List<PluginDescription> sorted = new ArrayList<>(plugins);
     sorted.sort(ORDER);
@@ -118,7 +118,7 @@ public final class EngineDescription {
       String kind = type.isTextual() ? type.asText()
           : type.path("Prefix").asText() + "." + type.path("Capability").asText();
       if (kind.startsWith("docker.")) {
-        plugins.add(plugin(typeOf(kind.substring("docker.".length())), plugin.path("Name").asText()));
+        plugins.add(MachineDescription.plugin(typeOf(kind.substring("docker.".length())), plugin.path("Name").asText()));
       }
     });
   }
@@ -133,10 +133,6 @@ public final class EngineDescription {
       case "logdriver" -> "Log";
       default -> capability;
     };
-  }
-
-  private static PluginDescription plugin(String type, String name) {
-    return PluginDescription.newBuilder().setType(type).setName(name).build();
   }
 
   /** @deprecated does not read the free space of the Engine's disk */

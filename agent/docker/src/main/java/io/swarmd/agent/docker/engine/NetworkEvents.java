@@ -56,11 +56,6 @@ public final class NetworkEvents implements AutoCloseable {
         moved.accept(event.getActor().getAttributes().getOrDefault("container", ""));
       }
     }
-
-    @Override
-    public void close() {
-      end.complete(null);
-    }
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.swarmd.agent.docker.plugin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.swarmd.agent.system.Sockets;
 import io.swarmd.images.HttpMessages;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -52,7 +53,7 @@ final class PluginSocket implements AutoCloseable {
    */
   static PluginSocket open(Path path, BiFunction<String, JsonNode, Optional<JsonNode>> calls) throws IOException {
     Files.createDirectories(path.getParent());
-    if (isServed(path)) {
+    if (Sockets.isServed(path)) {
       throw new IOException("another program serves " + path);
     }
     Files.deleteIfExists(path);
@@ -66,14 +67,6 @@ final class PluginSocket implements AutoCloseable {
     PluginSocket socket = new PluginSocket(path, listener, calls);
     Thread.ofVirtual().name("plugin").start(socket::accept);
     return socket;
-  }
-
-  private static boolean isServed(Path path) {
-    try (SocketChannel answered = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
-      return answered.isConnected();
-    } catch (IOException nobody) {
-      return false;
-    }
   }
 
   private void accept() {

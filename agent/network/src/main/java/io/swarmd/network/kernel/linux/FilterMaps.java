@@ -94,7 +94,7 @@ final class FilterMaps {
 
   /** Returns the key in the kernel's format: the address is in network byte order, the random number in that of the machine. */
   private static byte[] key(MapEntry entry) {
-    byte[] address = Message.bytesOf(entry.address());
+    byte[] address = entry.address().bytes();
     return entry instanceof ToTarget to ? ByteBuffer.allocate(address.length + Integer.BYTES).order(ByteOrder.nativeOrder())
         .put(address).putInt(to.number()).array() : address;
   }

@@ -89,7 +89,7 @@ final class LostConnections {
     /** Returns an address without a port in the format of system calls (sockaddr). */
     private static byte[] name(IpAddress address) {
       ByteBuffer name = ByteBuffer.allocate(address.isIpv4() ? 16 : 28).order(ByteOrder.nativeOrder());
-      name.putShort((short) Family.of(address)).position(address.isIpv4() ? 4 : 8).put(Message.bytesOf(address));
+      name.putShort((short) Family.of(address)).position(address.isIpv4() ? 4 : 8).put(address.bytes());
       return name.array();
     }
 
@@ -98,7 +98,7 @@ final class LostConnections {
           .putShort((short) connection.otherPort()).putShort((short) connection.ownPort())
           .putInt(ThreadLocalRandom.current().nextInt()).putInt(0).put(HEADER_WORDS).put(ACKNOWLEDGES);
       long sum = Connections.TCP + BYTES + sum(segment.array())
-          + sum(Message.bytesOf(connection.own())) + sum(Message.bytesOf(connection.other()));
+          + sum(connection.own().bytes()) + sum(connection.other().bytes());
       while (sum > HALF) {
         sum = (sum & HALF) + (sum >> 16);
       }

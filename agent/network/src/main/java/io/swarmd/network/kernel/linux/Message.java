@@ -82,7 +82,7 @@ final class Message {
   }
 
   Message attribute(int type, IpAddress address) {
-    return attribute(type, bytesOf(address));
+    return attribute(type, address.bytes());
   }
 
   /** Adds an attribute that contains fields or other attributes. */
@@ -100,12 +100,6 @@ final class Message {
     byte[] whole = new byte[bytes.position()];
     bytes.get(0, whole);
     return whole;
-  }
-
-  static byte[] bytesOf(IpAddress address) {
-    return address.isIpv4()
-        ? ByteBuffer.allocate(4).putInt((int) address.ipv4Bits()).array()
-        : ByteBuffer.allocate(16).putLong(address.high()).putLong(address.low()).array();
   }
 
   private Message nested(int type, int flag, Consumer<Message> content) {

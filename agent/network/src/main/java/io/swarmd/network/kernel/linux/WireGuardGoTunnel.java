@@ -1,6 +1,7 @@
 package io.swarmd.network.kernel.linux;
 
 import com.google.protobuf.ByteString;
+import io.swarmd.agent.system.Sockets;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.kernel.KernelRefusal;
 import io.swarmd.network.tunnel.PeerStatus;
@@ -53,11 +54,7 @@ final class WireGuardGoTunnel implements TunnelDevice {
 
   /** Returns whether a program accepts connections for this interface. */
   static boolean isServed(String name) {
-    try (SocketChannel open = SocketChannel.open(UnixDomainSocketAddress.of(socket(name)))) {
-      return open.isConnected();
-    } catch (IOException nobody) {
-      return false;
-    }
+    return Sockets.isServed(socket(name));
   }
 
   /** Removes the socket that a killed program left. */
