@@ -219,8 +219,4 @@ final class Session {
   boolean isRegistered() {
     return registered && !ended;
   }
-
-  String id() {
-    return id;
-  }
 }

@@ -1,8 +1,8 @@
 package io.swarmd.dispatcher.write;
 
-import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
@@ -32,7 +32,7 @@ public final class Orphaning implements WriteRule<Orphaning.Lost> {
     if (isDown(transaction, lost.nodeId())) {
       stored.filter(task -> TaskStates.onAgent(task) && !holdsData(transaction, task))
           .ifPresent(task -> transaction.update(Table.TASK,
-          task.toBuilder().setStatus(task.getStatus().toBuilder().setState(TaskState.ORPHANED)).build()));
+              task.toBuilder().setStatus(task.getStatus().toBuilder().setState(TaskState.ORPHANED)).build()));
     }
     return stored.isPresent();
   }
@@ -45,7 +45,7 @@ public final class Orphaning implements WriteRule<Orphaning.Lost> {
 
   private static boolean isDown(StoreView view, String nodeId) {
     return view.get(Table.NODE, nodeId)
-        .map(node -> node.getStatus().getState() == NodeStatus.State.DOWN)
+        .map(NodeFitness::down)
         .orElse(false);
   }
 }

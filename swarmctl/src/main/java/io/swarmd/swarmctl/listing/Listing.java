@@ -132,11 +132,6 @@ public final class Listing<R> {
     belowTable.accept(found);
   }
 
-  /** Prints the rows as a table, whatever the requested format is. */
-  public void table(Invocation in, List<R> rows) {
-    Writer.table(in, this, false).write(rows).lines().forEach(in::printAsIs);
-  }
-
   int padding() {
     return padding;
   }

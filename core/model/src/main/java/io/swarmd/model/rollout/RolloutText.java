@@ -9,16 +9,6 @@ public final class RolloutText {
 
   private RolloutText() {}
 
-  /** One line for people; empty when no version waits for its promotion and no old set is kept. */
-  public static Optional<String> of(Service service) {
-    Rollout rollout = service.getRollout();
-    if (!rollout.hasTrial()) {
-      return rollout.hasKept() ? Optional.of("the old set of tasks is kept for a rollback") : Optional.empty();
-    }
-    // The leader keeps the message up to date.
-    return Optional.of(service.hasUpdateStatus() ? service.getUpdateStatus().getMessage() : "the new version starts");
-  }
-
   /** What the user who has changed the service can do next; empty unless a version waits for a promotion. */
   public static Optional<String> advice(Service service) {
     Rollout rollout = service.getRollout();

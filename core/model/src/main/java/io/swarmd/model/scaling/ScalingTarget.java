@@ -32,10 +32,6 @@ public record ScalingTarget(Kind kind, int percent) {
       return label;
     }
 
-    public String word() {
-      return word;
-    }
-
     Cause cause() {
       return cause;
     }

@@ -261,10 +261,6 @@ public final class Book {
       numbers(port.protocol()).release(port.number());
     }
 
-    int taken() {
-      return byProtocol.values().stream().mapToInt(NumberPool::taken).sum();
-    }
-
     private NumberPool numbers(Protocol protocol) {
       return byProtocol.computeIfAbsent(protocol, key ->
           new NumberPool(PortRules.LAST, rules.automaticFirst(), rules.automaticLast()));

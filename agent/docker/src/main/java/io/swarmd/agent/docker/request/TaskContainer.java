@@ -21,8 +21,8 @@ import io.swarmd.api.PortConfig;
 import io.swarmd.api.Task;
 import io.swarmd.model.container.NodeDevices;
 import io.swarmd.model.image.RegistryLogin;
+import io.swarmd.model.task.ShownTask;
 import io.swarmd.model.task.TaskName;
-import io.swarmd.model.time.WireTime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -54,8 +54,6 @@ public record TaskContainer(
   private static final ObjectMapper JSON = DockerClientConfig.getDefaultObjectMapper();
   private static final Pattern SAFE_ID = Pattern.compile("\\w[\\w.-]*");
   private static final String ATTEMPTS = "attempts:";
-  /** The default grace period. */
-  private static final Duration GRACE = Duration.ofSeconds(10);
 
   /**
    * Reads the settings of a task.
@@ -79,7 +77,7 @@ public record TaskContainer(
         NetworkRequest.of(task, carried),
         TaskMounts.of(spec.getMountsList()).volumes(),
         TaskFile.of(spec),
-        spec.hasStopGracePeriod() ? WireTime.duration(spec.getStopGracePeriod()) : GRACE);
+        ShownTask.grace(task));
     HostSettings.of(task);
     LabelSettings.check(task);
     return container;
