@@ -1,5 +1,6 @@
 package io.swarmd.simulation;
 
+import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.simulation.check.Convergence;
 import io.swarmd.simulation.cluster.CheckedCluster;
@@ -177,6 +178,11 @@ public final class Simulation {
   }
 
   private void stayStill() {
+    // An update that waits for a blocked task fails after 10 minutes, and may roll back.
+    if (view().all(Table.SERVICE).stream().anyMatch(service -> service.getUpdateStatus().getState() == UpdateState.UPDATING)) {
+      pass(Duration.ofMinutes(10));
+      awaitRest("the failure of stalled updates", () -> cluster.missing().or(this::uneven));
+    }
     // A renewal that failed during the faults is repeated after its back-off, even if the rotation that caused it was undone.
     awaitRest("the last renewals", () -> cluster.workers().stream().filter(worker -> worker.certificate().isRetrying())
         .findFirst().map(worker -> worker.nodeId() + " has not renewed its certificate"));

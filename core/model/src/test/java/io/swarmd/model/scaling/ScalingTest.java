@@ -64,7 +64,7 @@ class ScalingTest {
 
     ServiceSpec.Builder limited = spec(".cpu=91% .max=5", 1);
     limited.getTaskBuilder().getResourcesBuilder().getLimitsBuilder().setNanoCpus(500_000_000);
-    assertThat(Scaling.validate(limited.build()).orElseThrow()).contains("would never grow", "aim at 90 at most");
+    assertThat(Scaling.validate(limited.build()).orElseThrow()).contains("would never grow", "set 90 at most");
     limited.getTaskBuilder().getResourcesBuilder().getReservationsBuilder().setNanoCpus(250_000_000);
     assertThat(Scaling.of(limited.build()))
         .contains(new Scaling(List.of(new ScalingTarget(ScalingTarget.Kind.CPU, 91)), 1, 5, false));

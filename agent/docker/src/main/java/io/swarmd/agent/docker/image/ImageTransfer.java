@@ -141,11 +141,6 @@ public final class ImageTransfer implements BlobSources {
     download.close();
   }
 
-  /** The ids of nodes that failed. */
-  public synchronized Set<String> failedNodes() {
-    return Set.copyOf(failed);
-  }
-
   private final class NodeSource implements Source {
 
     private final ImageSource node;
