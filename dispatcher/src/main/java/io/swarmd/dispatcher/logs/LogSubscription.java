@@ -309,6 +309,10 @@ final class LogSubscription {
       return bytes >= limits.pauseBytes();
     }
 
+    long bytes() {
+      return bytes;
+    }
+
     /** Removes and returns the next lines to send, at least one. */
     SubscribeLogsMessage next() {
       SubscribeLogsMessage.Builder batch = SubscribeLogsMessage.newBuilder();
