@@ -219,7 +219,7 @@ class ImagesBetweenEnginesTest {
     FutureTask<byte[]> read = new FutureTask<>(() -> nodes.ask("b", ImageCall.newBuilder().setRead(ReadImageRequest.newBuilder()
         .setImageDigest(image.getDigest()).setDigest(layer.digest()).setPermit(permit.getPermit())).build()));
     Thread reader = Thread.startVirtualThread(read);
-    await().atMost(TIMEOUT).until(() -> Arrays.toString(reader.getStackTrace()).contains("ReceivedParts.await"));
+    await().atMost(TIMEOUT).until(() -> Arrays.toString(reader.getStackTrace()).contains("ReceivedBlobs.await"));
 
     Task.Builder task = run("b", "chained:1");
     assertThat(read.get()).hasSize((int) layer.size());

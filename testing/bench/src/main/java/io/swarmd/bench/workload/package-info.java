@@ -1,2 +1,2 @@
-/** The workloads of bench/README.md. Each is measured as a step. */
+/** The workloads of testing/bench/README.md. Each is measured as a step. */
 package io.swarmd.bench.workload;
