@@ -129,7 +129,7 @@ public final class KnownLabels {
       new Label(RegistryLogin.LABEL, Target.SECRET, "`ghcr.io`", "makes the secret the swarm's login for this registry"),
 
       reported(NetworkLabels.CARRIES, "`overlay` if the node supports overlay networks, else `none`"),
-      reported(NetworkLabels.MISSING, "why it does not"),
+      reported(NetworkLabels.MISSING, "why it supports no overlay networks"),
       reported(NetworkLabels.PORTS_MISSING, "why published ports may not answer"),
       reported(NetworkLabels.ENCRYPTS, "`wireguard` if it can encrypt networks, else `none`"),
       reported(NetworkLabels.ENCRYPTS_MISSING, "why it cannot encrypt"),

@@ -17,7 +17,6 @@ public final class ShownTask {
   /** What nodes say as long as they have nothing else to say. */
   private static final String PREPARING = "preparing";
   /** The default time that a task may take to stop. */
-  /** The default grace period. */
   public static final Duration GRACE = Duration.ofSeconds(10);
 
   private ShownTask() {}
