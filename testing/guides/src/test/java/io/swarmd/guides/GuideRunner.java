@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Runs the commands of pages like a reader. */
 final class GuideRunner {
@@ -94,7 +95,7 @@ final class GuideRunner {
     swarmRuns = swarmRuns && page.remainder().isEmpty();
     List<String> differences = new ArrayList<>();
     for (Step step : page.steps()) {
-      List<String> printed = run(step);
+      List<String> printed = runOrExplain(step);
       if (!OutputComparison.alike(step.shown(), printed)) {
         differences.add(page.name() + ":" + (step.from() + 1) + ": " + step.command() + "\n  shown:\n"
             + String.join("\n", step.shown()) + "\n  printed:\n" + String.join("\n", printed));
@@ -117,6 +118,19 @@ final class GuideRunner {
       }
     }
     swarmRuns = swarmRuns || page.remainder().equals(Page.SWARM);
+  }
+
+  /** A command that does not end prints nothing, so the tasks and the logs have to say what it waited for. */
+  private List<String> runOrExplain(Step step) throws IOException {
+    try {
+      return run(step);
+    } catch (IllegalStateException endless) {
+      StringBuilder state = new StringBuilder(machines.run("m1", "timeout 20 swarmctl task ls"));
+      for (String name : Stream.concat(GuideMachines.MANAGERS.stream(), GuideMachines.WORKERS.stream()).toList()) {
+        state.append("\n").append(name).append(":\n").append(machines.run(name, "tail -n 15 /{run,var/log}/swarmd.log"));
+      }
+      throw new IllegalStateException(endless.getMessage() + "\n" + state, endless);
+    }
   }
 
   private List<String> run(Step step) throws IOException {
