@@ -6,10 +6,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 /** An end of a connection that is a gRPC call to this manager. Thread-safe. Messages after the end are dropped. */
 final class ServerCallEnd<T> implements Connection.End<T> {
 
-  private static final Runnable NOTHING = () -> { };
-
   private final ServerCallStreamObserver<T> call;
-  private Runnable whenReady = NOTHING;
+  private Runnable whenReady = () -> { };
   private boolean ended;
 
   /** Must be created before the service's method returns, because gRPC takes handlers only until then. */
@@ -42,7 +40,7 @@ final class ServerCallEnd<T> implements Connection.End<T> {
     Runnable next;
     synchronized (this) {
       next = whenReady;
-      whenReady = NOTHING;
+      whenReady = () -> { };
     }
     next.run();
   }
