@@ -102,8 +102,12 @@ final class Quotas {
 
   /** Counts a task that has a node or is being given one. */
   void count(Task task) {
-    Optional<Team> team = teamOf(task).filter(QuotaUse::isLimited);
-    if (team.isPresent() && !counted.containsKey(task.getId())) {
+    count(task, teamOf(task));
+  }
+
+  /** For a caller that has looked up the task's team already. */
+  void count(Task task, Optional<Team> team) {
+    if (team.filter(QuotaUse::isLimited).isPresent() && !counted.containsKey(task.getId())) {
       remove(task.getId());
       Counted entry = new Counted(account(team.get()), Slot.of(task), QuotaUse.of(task.getSpec()));
       counted.put(task.getId(), entry);

@@ -396,7 +396,7 @@ public final class Scheduler implements ControlLoop {
     hosts.charge(after.getNodeId(), Charge.of(after, isPreassigned));
     volumes.observe(after);
     Optional<Team> team = quotas.teamOf(before);
-    quotas.count(after);
+    quotas.count(after, team);
     Predicate<StoreView> sameTeam = head -> Teams.of(before, head).equals(team);
     propose(sticky.decisionOf(before.getId())
         .map(slot -> slot.guard(Decision.placement(slot.placed(after), seen, sameTeam), seen, view))

@@ -37,10 +37,10 @@ public final class LabelWarnings {
 
   private static Optional<String> problem(Target target, String name, String value) {
     // Two labels may have one name. The one of this object comes first.
-    List<Label> known = KnownLabels.all().stream().sorted(Comparator.comparing(label -> label.target() != target)).toList();
-    Optional<Label> found = known.stream().filter(label -> label.name().equals(name)).findFirst();
+    Comparator<Label> ownFirst = Comparator.comparing(label -> label.target() != target);
+    Optional<Label> found = KnownLabels.all().stream().filter(label -> label.name().equals(name)).sorted(ownFirst).findFirst();
     if (found.isEmpty()) {
-      return Optional.of(" is unknown and has no effect" + suggestion(target, name, known));
+      return Optional.of(" is unknown and has no effect" + suggestion(target, name, ownFirst));
     }
     Label label = found.get();
     if (label.target() != target) {
@@ -52,8 +52,8 @@ public final class LabelWarnings {
         : Optional.of(": '" + quoted(value) + "' counts as false: write true or false");
   }
 
-  private static String suggestion(Target target, String name, List<Label> known) {
-    List<Label> settable = known.stream().filter(Label::isSetByUsers).toList();
+  private static String suggestion(Target target, String name, Comparator<Label> order) {
+    List<Label> settable = KnownLabels.all().stream().filter(Label::isSetByUsers).sorted(order).toList();
     List<String> words = settable.stream().map(label -> label.name().substring(Label.PREFIX.length())).toList();
     return ClosestWord.to(quoted(name).substring(Label.PREFIX.length()), words).map(word -> settable.get(words.indexOf(word)))
         .map(meant -> ": did you mean " + meant.name() + (meant.target() == target ? "" : ", on " + place(meant)) + "?")
