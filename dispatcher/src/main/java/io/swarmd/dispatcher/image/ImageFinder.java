@@ -41,7 +41,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * Tells nodes where to get the images of their tasks, during one leadership term (dispatch sheet, 13.1). Its state is lost with
+ * Chooses the source of each image that a node needs, during one leadership term (dispatch sheet, 13.1). Its state is lost with
  * the term: nodes ask the next leader again. Thread-safe; its state belongs to one event loop.
  */
 public final class ImageFinder implements AutoCloseable {
