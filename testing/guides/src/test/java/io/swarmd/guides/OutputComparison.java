@@ -46,7 +46,12 @@ final class OutputComparison {
   static boolean alike(List<String> shown, List<String> printed) {
     List<String> expected = shown.stream().filter(line -> !isProgress(line)).map(OutputComparison::withoutChance).toList();
     List<String> actual = printed.stream().filter(line -> !isProgress(line)).map(OutputComparison::withoutChance).toList();
-    return inOrder(expected, actual) || inAnyOrder(expected, actual);
+    return (hasError(expected) || !hasError(actual)) && (inOrder(expected, actual) || inAnyOrder(expected, actual));
+  }
+
+  /** A gap must not hide that a command failed: the next page would begin with another swarm than it expects. */
+  private static boolean hasError(List<String> lines) {
+    return lines.stream().anyMatch(line -> line.startsWith("Error: ") || line.startsWith("Error response from daemon"));
   }
 
   /** Whether the line shows progress, which depends on the time of the query. */

@@ -52,4 +52,10 @@ class OutputComparisonTest {
     assertThat(OutputComparison.alike(List.of("  Worker: SWMTKN-1-..."), List.of("  Worker: SWMTKN-1-3abc-9xyz"))).isTrue();
     assertThat(OutputComparison.alike(List.of("started in ... ms"), List.of("started in 12 ms"))).isTrue();
   }
+
+  @Test
+  void gapHidesNoError() {
+    assertThat(OutputComparison.alike(List.of("..."), List.of("Error: add --force"))).isFalse();
+    assertThat(OutputComparison.alike(List.of("Error: add ..."), List.of("Error: add --force"))).isTrue();
+  }
 }
