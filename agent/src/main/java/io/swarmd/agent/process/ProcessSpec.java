@@ -65,7 +65,9 @@ record ProcessSpec(
     ContainerSpec container = task.getSpec().getContainer();
     checkImage(container.getImage());
     Unsupported.refuse(task, namespaces, ownNetwork);
-    List<String> command = new ArrayList<>(container.getCommandList());
+    // As in Docker, an entrypoint of one empty word is none.
+    List<String> entrypoint = container.getCommandList();
+    List<String> command = new ArrayList<>(entrypoint.equals(List.of("")) ? List.of() : entrypoint);
     command.addAll(container.getArgsList());
     if (command.isEmpty()) {
       throw new IllegalArgumentException("command required: the image \"host\" has none of its own");

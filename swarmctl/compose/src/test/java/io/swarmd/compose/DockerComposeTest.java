@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Docker Compose reads the samples as we do. Written with its version 2.40. */
+/** Docker Compose reads the samples as we do. Written with its versions 2.40 and 5.5. */
 @Needs("docker-compose")
 class DockerComposeTest {
 
@@ -36,7 +36,8 @@ class DockerComposeTest {
     Process process = command.start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).isZero();
-    return output;
+    // It names the file beside the labels that it has read from there.
+    return output.replaceAll("(?m)^ +label_file:\\n +- .*\\n", "");
   }
 
   @ParameterizedTest

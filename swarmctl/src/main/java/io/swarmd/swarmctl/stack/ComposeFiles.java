@@ -10,6 +10,7 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,7 +28,10 @@ final class ComposeFiles {
   }
 
   static void deploy(Invocation in) {
-    StackDeployment.run(in, read(in, Optional.of(in.argument())));
+    Project project = read(in, Optional.of(in.argument()));
+    project.services().values()
+        .forEach(service -> warn(in, new ServiceTranslation(project, service, new ArrayList<>()).warnings()));
+    StackDeployment.run(in, project);
   }
 
   /**

@@ -7,6 +7,7 @@ import io.swarmd.compose.project.Service;
 import io.swarmd.compose.project.Storage;
 import io.swarmd.compose.project.Storage.VolumeOptions;
 import io.swarmd.compose.project.Volume;
+import io.swarmd.model.engine.TmpfsOption;
 import io.swarmd.model.service.Stack;
 import io.swarmd.swarmctl.text.Sizes;
 import java.util.ArrayList;
@@ -130,19 +131,28 @@ record MountTranslation(Project project, Service service, List<Problem> problems
   private Mount inMemory(String text) {
     String[] parts = text.split(":", 2);
     Mount.Builder mount = Mount.newBuilder().setType(Mount.Type.TMPFS).setTarget(parts[0]);
+    List<String> forEngine = new ArrayList<>();
     for (String option : parts.length == 1 ? new String[0] : parts[1].split(",")) {
       String[] pair = option.split("=", 2);
       try {
+        if (TmpfsOption.isKnown(option) && !option.equals("noexec")) {
+          forEngine.add("[\"" + String.join("\",\"", pair) + "\"]");
+          continue;
+        }
         switch (pair[0]) {
+          case "noexec", "nosuid", "nodev", "defaults" -> { /* what an Engine does anyway */ }
           case "size" -> mount.getTmpfsOptionsBuilder().setSizeBytes(Sizes.parseBytes(pair[1]).orElseThrow());
           case "mode" -> mount.getTmpfsOptionsBuilder().setMode(Integer.parseInt(pair[1], OCTAL));
           case "ro" -> mount.setReadonly(true);
           case "rw" -> mount.setReadonly(false);
-          default -> refuse("has the option " + option + ", which does not work on a cluster yet: use size and mode", "tmpfs");
+          default -> refuse("has the option " + option + ", which does not work on a cluster yet: use size, mode, uid, gid and exec", "tmpfs");
         }
       } catch (RuntimeException unreadable) {
         refuse("has a wrong option " + option + ": write size=64m or mode=755", "tmpfs");
       }
+    }
+    if (!forEngine.isEmpty()) {
+      mount.getTmpfsOptionsBuilder().setOptions("[" + String.join(",", forEngine) + "]");
     }
     return mount.build();
   }

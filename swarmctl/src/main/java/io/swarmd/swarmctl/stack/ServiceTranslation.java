@@ -1,12 +1,14 @@
 package io.swarmd.swarmctl.stack;
 
 import com.google.protobuf.BoolValue;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Int64Value;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Driver;
 import io.swarmd.api.EndpointSpec;
 import io.swarmd.api.HealthConfig;
 import io.swarmd.api.NetworkAttachmentConfig;
+import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Placement;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.Privileges;
@@ -15,8 +17,10 @@ import io.swarmd.api.Resources;
 import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.UpdateConfig;
+import io.swarmd.compose.file.FileAccess;
 import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.project.Container;
 import io.swarmd.compose.project.Deploy;
@@ -28,10 +32,15 @@ import io.swarmd.compose.project.Service;
 import io.swarmd.compose.project.Service.Condition;
 import io.swarmd.compose.project.Storage.FileMount;
 import io.swarmd.model.container.ContainerSetting;
+import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.startorder.StartOrder;
+import io.swarmd.model.text.SavedText;
 import io.swarmd.model.time.WireTime;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -65,22 +74,87 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     service.container().logging().ifPresent(logging -> task.setLogDriver(
         Driver.newBuilder().setName(logging.driver().orElse("")).putAllOptions(logging.options())));
     mode(spec);
-    service.deploy().updateConfig().ifPresent(update -> spec.setUpdate(update(update)));
+    // A job has no rolling updates. A migration often gets these settings from an anchor that all services share.
+    if (!isAwaited()) {
+      service.deploy().updateConfig().ifPresent(update -> spec.setUpdate(update(update)));
+    }
     service.deploy().rollbackConfig().ifPresent(rollback -> spec.setRollback(update(rollback)));
     spec.setEndpoint(endpoint());
-    spec.getAnnotationsBuilder().setName(project.name() + "_" + service.name()).putAllLabels(service.deploy().labels())
+    spec.getAnnotationsBuilder().setName(name(project, service.name())).putAllLabels(service.deploy().labels())
         .putLabels(IMAGE_LABEL, service.image().orElse("")).putLabels(Stack.LABEL, project.name());
     ownLabels(spec);
+    escapeForeignTemplates(spec);
+    project.services().keySet().stream()
+        .filter(other -> service.name().contains(".") && !other.equals(service.name()))
+        .filter(other -> name(project, other).equals(name(project, service.name()))).findFirst()
+        .ifPresent(other -> refuse("gets the same name on a cluster as " + other + ": rename one of them"));
     HostAddresses.validate(spec.build()).or(() -> StartOrder.validate(spec.getAnnotations()))
         .or(() -> ContainerSetting.validate(spec.getAnnotations()))
         .ifPresent(fault -> refuse("has a wrong " + fault, "deploy", "labels"));
     return spec.build();
   }
 
+  /** The name of a service in the swarm, where it cannot have a dot. Other services still reach it by its key. */
+  static String name(Project project, String key) {
+    return project.name() + "_" + withoutDots(key);
+  }
+
+  private static String withoutDots(String key) {
+    return key.replace('.', '-');
+  }
+
+  /** What the spec leaves out or changes. */
+  List<Problem> warnings() {
+    List<Problem> warnings = new ArrayList<>();
+    if (ports().size() < service.networking().ports().size()) {
+      warnings.add(problem("is ignored, as by docker compose: the service uses the network of its node", "ports"));
+    }
+    if (service.container().entrypoint().filter(List::isEmpty).isPresent() && entrypoint().isEmpty()) {
+      warnings.add(problem("is empty, which a cluster ignores without a command: add command", "entrypoint"));
+    }
+    service.container().environment().forEach((name, value) -> {
+      if (value.filter(text -> isForeignTemplate(text, service.deploy().labels())).isPresent()) {
+        warnings.add(problem("has {{ }}, but no template that a cluster knows: the task gets the text as it is",
+            "environment", name));
+      }
+    });
+    return warnings;
+  }
+
   private void refuse(String text, String... path) {
+    problems.add(problem(text, path));
+  }
+
+  private Problem problem(String text, String... path) {
     List<String> whole = new ArrayList<>(List.of("services", service.name()));
     whole.addAll(List.of(path));
-    problems.add(project.problem(text, whole.toArray(String[]::new)));
+    return project.problem(text, whole.toArray(String[]::new));
+  }
+
+  /** Some programs have templates of their own, such as <code>backup-{{ .Extension }}</code>. Managers would reject those. */
+  private void escapeForeignTemplates(ServiceSpec.Builder spec) {
+    ContainerSpec.Builder container = spec.getTaskBuilder().getContainerBuilder();
+    for (int at = 0; at < container.getEnvCount(); at++) {
+      String[] pair = container.getEnv(at).split("=", 2);
+      if (pair.length == 2 && isForeignTemplate(pair[1], spec.getAnnotations().getLabelsMap())) {
+        container.setEnv(at, pair[0] + "=" + pair[1].replace("{{", "{{\"{{\"}}"));
+      }
+    }
+  }
+
+  private static boolean isForeignTemplate(String value, Map<String, String> labels) {
+    if (!value.contains("{{")) {
+      return false;
+    }
+    Task.Builder task = Task.newBuilder().setSlot(1);
+    task.getServiceAnnotationsBuilder().putAllLabels(labels);
+    task.getSpecBuilder().getContainerBuilder().addEnv("A=" + value);
+    try {
+      TaskTemplates.expand(task.build(), NodeDescription.getDefaultInstance());
+      return false;
+    } catch (IllegalArgumentException foreign) {
+      return true;
+    }
   }
 
   /** Adds what Docker's API has no field for. Labels in the file win, as they were written for clusters. */
@@ -88,15 +162,15 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     Map<String, String> given = service.deploy().labels();
     SettingLabels.of(project, service, problems).forEach((label, value) ->
         spec.getAnnotationsBuilder().putLabels(label, given.getOrDefault(label, value)));
-    List<String> addresses = service.networking().ports().stream().filter(ServiceTranslation::isOnOneAddress)
-        .map(ServiceTranslation::shortForm).toList();
+    List<String> addresses = ports().stream().filter(ServiceTranslation::isOnOneAddress).map(ServiceTranslation::shortForm)
+        .toList();
     if (!addresses.isEmpty()) {
       spec.getAnnotationsBuilder().putLabels(HostAddresses.LABEL, String.join(",", Stream.concat(
           Stream.ofNullable(given.get(HostAddresses.LABEL)), addresses.stream()).toList()));
     }
     if (!service.dependsOn().isEmpty() && !given.containsKey(StartOrder.LABEL)) {
       spec.getAnnotationsBuilder().putLabels(StartOrder.LABEL, StartOrder.text(service.dependsOn().entrySet().stream()
-          .sorted(Map.Entry.comparingByKey()).map(entry -> new StartOrder.Dependency(entry.getKey(),
+          .sorted(Map.Entry.comparingByKey()).map(entry -> new StartOrder.Dependency(withoutDots(entry.getKey()),
               StartOrder.Condition.valueOf(entry.getValue().condition().name()), entry.getValue().restart(),
               entry.getValue().required())).toList()));
     }
@@ -115,7 +189,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
   private ContainerSpec container() {
     Container from = service.container();
     ContainerSpec.Builder to = ContainerSpec.newBuilder().setImage(withTag(service.image().orElse("")))
-        .putAllLabels(from.labels()).putLabels(Stack.LABEL, project.name()).addAllCommand(from.entrypoint().orElse(List.of()))
+        .putAllLabels(from.labels()).putLabels(Stack.LABEL, project.name()).addAllCommand(entrypoint())
         .addAllArgs(from.command().orElse(List.of())).addAllGroups(from.groupAdd()).setTty(from.tty())
         .setOpenStdin(from.stdinOpen()).setReadOnly(from.readOnly()).putAllSysctls(service.isolation().sysctls())
         .setPidsLimit(service.resources().pids().orElse(0L)).setPrivileges(privileges())
@@ -144,6 +218,12 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     capabilities(to);
     files(to);
     return to.build();
+  }
+
+  /** A spec without an entrypoint keeps that of the image. One empty word clears it, and the image's command with it. */
+  private List<String> entrypoint() {
+    boolean hasCommand = service.container().command().filter(words -> !words.isEmpty()).isPresent();
+    return service.container().entrypoint().map(words -> words.isEmpty() && hasCommand ? List.of("") : words).orElse(List.of());
   }
 
   /** Writes the name as Docker's clients send it, without the default registry and with a tag. */
@@ -177,10 +257,35 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
         case "apparmor=unconfined" ->
             privileges.getApparmorBuilder().setMode(Privileges.AppArmorOpts.AppArmorMode.DISABLED);
         case "label=disable" -> privileges.getSelinuxContextBuilder().setDisable(true);
+        case "apparmor=docker-default", "seccomp=builtin" -> { /* what an Engine does anyway */ }
+        case String profile when profile.startsWith("seccomp=") -> privileges.getSeccompBuilder()
+            .setMode(Privileges.SeccompOpts.SeccompMode.CUSTOM).setProfile(seccompProfile(profile.split("=", 2)[1]));
+        case String label when label.matches("label=(user|role|type|level):.+") ->
+            selinux(label.split("[=:]", 3), privileges.getSelinuxContextBuilder());
         default -> refuse("has " + option + ", which does not work on a cluster yet: remove it", "security_opt");
       }
     }
     return privileges.build();
+  }
+
+  private ByteString seccompProfile(String name) {
+    Path file = project.directory().resolve(name).normalize();
+    try {
+      return ByteString.copyFromUtf8(SavedText.of(FileAccess.local().read(file)).replaceAll("\\s*\\R\\s*", ""));
+    } catch (IOException | IllegalArgumentException unreadable) {
+      refuse("names a seccomp profile, but there is no readable text file " + file, "security_opt");
+      return ByteString.EMPTY;
+    }
+  }
+
+  /** @param words such as {@code label}, {@code type} and {@code spc_t} */
+  private static void selinux(String[] words, Privileges.SELinuxContext.Builder context) {
+    switch (words[1]) {
+      case "user" -> context.setUser(words[2]);
+      case "role" -> context.setRole(words[2]);
+      case "type" -> context.setType(words[2]);
+      default -> context.setLevel(words[2]);
+    }
   }
 
   /** Adding a capability wins over dropping it, and ALL over any other. */
@@ -201,10 +306,15 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
   private void files(ContainerSpec.Builder container) {
     sorted(service.storage().secrets(), project.secrets()).forEach(file -> container.addSecretsBuilder()
         .setSecretName(project.secrets().get(file.source()).name()).getFileBuilder().setName(file.target().orElse(file.source()))
-        .setUid(file.uid().orElse("0")).setGid(file.gid().orElse("0")).setMode(file.mode().orElse(0444)));
+        .setUid(file.uid().orElse("0")).setGid(file.gid().orElse("0")).setMode(fileMode(file, project.secrets())));
     sorted(service.storage().configs(), project.configs()).forEach(file -> container.addConfigsBuilder()
         .setConfigName(project.configs().get(file.source()).name()).getFileBuilder().setName(file.target().orElse(file.source()))
-        .setUid(file.uid().orElse("0")).setGid(file.gid().orElse("0")).setMode(file.mode().orElse(0444)));
+        .setUid(file.uid().orElse("0")).setGid(file.gid().orElse("0")).setMode(fileMode(file, project.configs())));
+  }
+
+  /** A script stays executable. All users may read a file, as its owner on this machine means nothing on a node. */
+  private static int fileMode(FileMount mount, Map<String, FileObject> objects) {
+    return mount.mode().orElseGet(() -> objects.get(mount.source()).file().filter(Files::isExecutable).isPresent() ? 0555 : 0444);
   }
 
   private static List<FileMount> sorted(List<FileMount> files, Map<String, FileObject> objects) {
@@ -334,13 +444,19 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     return update.build();
   }
 
+  /** A program in the network of its node opens its ports itself. Ports in host mode only reserve them, and do no harm. */
+  private List<Port> ports() {
+    boolean onHost = service.networking().networkMode().filter("host"::equals).isPresent();
+    return service.networking().ports().stream().filter(port -> !onHost || port.mode().equals("host")).toList();
+  }
+
   private EndpointSpec endpoint() {
     EndpointSpec.Builder endpoint = EndpointSpec.newBuilder();
     service.deploy().endpointMode().ifPresent(word ->
         endpoint.setMode(EndpointSpec.ResolutionMode.valueOf(word.toUpperCase(Locale.ROOT))));
     List<PortConfig> ports = new ArrayList<>();
-    for (int at = 0; at < service.networking().ports().size(); at++) {
-      Port port = service.networking().ports().get(at);
+    for (Port port : ports()) {
+      int at = service.networking().ports().indexOf(port);
       if (port.published().orElse("").contains("-")) {
         refuse("publishes one port at a range, which does not work on a cluster: name one port", "ports", Integer.toString(at));
         continue;

@@ -9,18 +9,23 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * The file given with {@code --config-file}: flags as on the command line, one per line. Lines that begin with {@code #} are
- * comments.
+ * The file given with {@code --config-file}: flags as on the command line, one per line. A {@code #} at the start of a line or
+ * after a blank begins a comment, except in quotes.
  */
 public final class ConfigurationFile {
 
   private static final Pattern FLAG = Pattern.compile("(-[^\\s=]+)\\s*=?\\s*(.*)");
+  private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"|'[^']*'");
+  private static final Pattern COMMENT = Pattern.compile("(?<=\\h)#");
+  private static final Pattern SECOND_FLAG = Pattern.compile("(?<=\\h)--[a-z-]+");
 
   private static final Set<String> SECRETS = Set.of("--join-token", "--unlock-key", "--restore-key");
 
@@ -42,7 +47,7 @@ public final class ConfigurationFile {
   private static List<String> words(Path file) {
     List<String> words = new ArrayList<>();
     int number = 0;
-    for (String saved : text(file).split("\n")) {
+    for (String saved : text(file).lines().toList()) {
       number++;
       String line = PastedText.trimmed(saved);
       if (!line.isEmpty() && !line.startsWith("#")) {
@@ -71,13 +76,32 @@ public final class ConfigurationFile {
     if (!flag.matches()) {
       throw new InvalidOption(place + "'" + line + "' is no flag: write one a line, such as --log-level info");
     }
-    String value = PastedText.trimmed(flag.group(2));
+    String value = PastedText.trimmed(withoutComment(place, line.substring(flag.end(1)), flag.group(2)));
     String word = value.isEmpty() ? flag.group(1) : flag.group(1) + "=" + value;
     Options alone = parse(place, List.of(word));
     if (alone.help || alone.version || alone.configurationFile != null) {
       throw new InvalidOption(place + flag.group(1) + " is for the command line only");
     }
     return word;
+  }
+
+  /**
+   * Returns a value without its comment, and rejects a second flag in it.
+   *
+   * @param rest all that follows the flag's name
+   */
+  private static String withoutComment(String place, String rest, String value) {
+    Matcher quoted = QUOTED.matcher(value);
+    int from = rest.length() - value.length();
+    int unquoted = from + (quoted.lookingAt() ? quoted.end() : 0);
+    Matcher comment = COMMENT.matcher(rest).useTransparentBounds(true).region(unquoted, rest.length());
+    int end = comment.find() ? comment.start() : rest.length();
+    CommandSpec known = Options.reader(new Options()).getCommandSpec();
+    SECOND_FLAG.matcher(rest).useTransparentBounds(true).region(unquoted, end).results().map(MatchResult::group)
+        .filter(name -> known.findOption(name) != null).findFirst().ifPresent(name -> {
+          throw new InvalidOption(place + name + " is a second flag: write one a line");
+        });
+    return rest.substring(from, end);
   }
 
   private static Options parse(String place, List<String> words) {

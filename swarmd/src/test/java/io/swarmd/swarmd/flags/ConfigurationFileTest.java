@@ -34,6 +34,14 @@ class ConfigurationFileTest {
   }
 
   @Test
+  void commentsMayFollowAFlagAndLinesMayEndWithCarriageReturns() throws IOException {
+    String text = "# remarks\r--hostname m#1 # not --autolock\r--live-restore\t# on\r--state-dir \"/srv/a #2\" # big disk\r";
+
+    assertThat(ConfigurationFile.before(saved(text.getBytes(StandardCharsets.UTF_8)), List.of()))
+        .containsExactly("--hostname=m#1", "--live-restore", "--state-dir=/srv/a #2");
+  }
+
+  @Test
   void theCommandLineCounts() throws IOException {
     Path file = saved("--hostname a\n--excluded-subnets 10.1.0.0/16".getBytes(StandardCharsets.UTF_8));
     assertThat(Options.read(ConfigurationFile.before(file, List.of("--hostname", "b"))).hostname).isEqualTo("b");
@@ -45,6 +53,9 @@ class ConfigurationFileTest {
       "--hostnam web                 | , line 2: Unknown option: '--hostnam=web'",
       "--election-tick soon          | , line 2: Invalid value for option '--election-tick': 'soon' is not an int",
       "--hostname                    | , line 2: Missing required parameter for option '--hostname' (NAME)",
+      "--hostname m1 --live-restore  | , line 2: --live-restore is a second flag: write one a line",
+      "--live-restore --hostname=m1  | , line 2: --hostname is a second flag: write one a line",
+      "--hostname # the first        | , line 2: Missing required parameter for option '--hostname' (NAME)",
       "--help                        | , line 2: --help is for the command line only",
       "--config-file other           | , line 2: --config-file is for the command line only",
       "--log-level info              | : option '--log-level' (LEVEL) should be specified only once"})

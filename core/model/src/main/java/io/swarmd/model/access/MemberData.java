@@ -7,6 +7,7 @@ import io.swarmd.api.SecretReference;
 import io.swarmd.api.VolumeAccessMode;
 import io.swarmd.api.VolumeSecret;
 import io.swarmd.api.VolumeSpec;
+import io.swarmd.model.engine.TmpfsOption;
 import io.swarmd.model.volume.VolumeSource;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,8 @@ final class MemberData {
 
   private static final Pattern VOLUME_NAME = Pattern.compile("[\\w.*-]+");
   /** As words or as a JSON list. */
-  private static final Pattern TMPFS_OPTIONS = Pattern.compile("(?:[\\[\\]\", ]|(?:no)?exec|null){0,64}");
+  private static final Pattern TMPFS_OPTIONS = Pattern.compile(
+      "(?:[\\[\\]\", =%]|(?:no)?exec|null|[ug]id|nr_inodes|noatime|size|\\d[kmg]?){0,128}");
   /** A driver hands the type to {@code mount}, where others mean file systems of the machine or of servers. */
   private static final Set<String> FILE_SYSTEMS = Set.of("", "ext3", "ext4", "xfs", "btrfs");
   private static final String NOT_ITS_OWN = ": it is neither its own nor allowed";
@@ -80,7 +82,7 @@ final class MemberData {
 
   static Optional<String> tmpfs(Member member, Mount.TmpfsOptions options) {
     return TMPFS_OPTIONS.matcher(options.getOptions()).matches() ? Optional.empty()
-        : Optional.of("set the tmpfs options " + options.getOptions() + ", only exec or noexec");
+        : Optional.of("set the tmpfs options " + options.getOptions() + ", only " + TmpfsOption.KNOWN);
   }
 
   /** Goes by the id, which is what nodes get. The refusal has the name that the member wrote. */

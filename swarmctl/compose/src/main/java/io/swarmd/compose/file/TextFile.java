@@ -16,6 +16,8 @@ public final class TextFile {
 
   private static final Charset UTF_32LE = StandardCharsets.UTF_32LE;
   private static final Charset UTF_32BE = StandardCharsets.UTF_32BE;
+  /** Half of a surrogate pair, which no valid text has alone. */
+  private static final char DAMAGED = '\uDFFF';
 
   private TextFile() {}
 
@@ -25,17 +27,35 @@ public final class TextFile {
    * @param file as messages name it
    */
   public static String decode(byte[] bytes, String file) {
+    return decode(bytes, file, CodingErrorAction.REPORT);
+  }
+
+  /** Marks bytes that are not UTF-8, so that the reader can ignore them in comments. See {@link #isDamaged}. */
+  public static String decodeLeniently(byte[] bytes, String file) {
+    return decode(bytes, file,
+        charset(bytes).equals(StandardCharsets.UTF_8) ? CodingErrorAction.REPLACE : CodingErrorAction.REPORT);
+  }
+
+  /** Whether this part of a text from {@link #decodeLeniently} had bytes that are not UTF-8. */
+  public static boolean isDamaged(String part) {
+    return part.codePoints().anyMatch(c -> c == DAMAGED);
+  }
+
+  public static String advice(Charset charset) {
+    return "this line is not in " + charset + ": save the file as UTF-8";
+  }
+
+  private static String decode(byte[] bytes, String file, CodingErrorAction onError) {
     Charset charset = charset(bytes);
     ByteBuffer in = ByteBuffer.wrap(bytes);
-    CharsetDecoder decoder = charset.newDecoder()
-        .onMalformedInput(CodingErrorAction.REPORT).onUnmappableCharacter(CodingErrorAction.REPORT);
+    CharsetDecoder decoder = charset.newDecoder().replaceWith(String.valueOf(DAMAGED))
+        .onMalformedInput(onError).onUnmappableCharacter(onError);
     CharBuffer out = CharBuffer.allocate((int) (bytes.length * (double) decoder.maxCharsPerByte()) + 1);
     CoderResult result = decoder.decode(in, out, true);
     out.flip();
     if (result.isError()) {
       int line = 1 + (int) out.chars().filter(c -> c == '\n').count();
-      throw new ComposeException(new Problem(new Place(file, line), "",
-          "this line is not in " + charset + ": save the file as UTF-8"));
+      throw new ComposeException(new Problem(new Place(file, line), "", advice(charset)));
     }
     String text = out.toString();
     return (text.startsWith("\uFEFF") ? text.substring(1) : text).replace("\r\n", "\n").replace('\r', '\n');

@@ -52,7 +52,9 @@ final class CommandSchema extends Schema {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (c == '\\' && quote != '\'' && i + 1 < text.length()) {
-        word.append(text.charAt(++i));
+        char escaped = text.charAt(++i);
+        // Compose knows these two escapes, and no others.
+        word.append(escaped == 'n' ? '\n' : escaped == 't' ? '\t' : escaped);
         inWord = true;
       } else if (quote != 0) {
         if (c == quote) {

@@ -58,7 +58,7 @@ public final class Sources {
     variables.put(name(file), itsVariables);
     List<Value> known = documents.get(file);
     if (known == null) {
-      known = YamlReader.read(text(file, missing), name(file), Attribute.root(report));
+      known = YamlReader.read(TextFile.decode(bytes(file, missing), name(file)), name(file), Attribute.root(report));
       report.check();
       documents.put(file, known);
     }
@@ -77,16 +77,16 @@ public final class Sources {
    */
   Map<String, String> variables(Path file, String format, Problem missing, UnaryOperator<String> outer,
       Map<String, String> earlier) {
-    String text = text(file, missing);
+    String text = TextFile.decodeLeniently(bytes(file, missing), name(file));
     Map<String, String> read = format.equals("raw") ? EnvFile.readRaw(text, name(file), outer, earlier)
-        : EnvFile.read(text, name(file), outer, earlier);
+        : EnvFile.read(text, name(file), outer, earlier, report);
     report.count(new Place(name(file), 0), Math.max(text.length(), read.values().stream().mapToLong(String::length).sum()));
     return read;
   }
 
-  private String text(Path file, Problem missing) {
+  private byte[] bytes(Path file, Problem missing) {
     try {
-      return TextFile.decode(files.read(file), name(file));
+      return files.read(file);
     } catch (NoSuchFileException failure) {
       throw new ComposeException(missing);
     } catch (IOException failure) {

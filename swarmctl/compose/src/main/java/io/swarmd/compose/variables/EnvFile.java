@@ -1,10 +1,15 @@
 package io.swarmd.compose.variables;
 
+import io.swarmd.compose.file.TextFile;
 import io.swarmd.compose.problem.ComposeException;
 import io.swarmd.compose.problem.Place;
 import io.swarmd.compose.problem.Problem;
+import io.swarmd.compose.problem.Report;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
@@ -20,6 +25,8 @@ public final class EnvFile {
   private final String file;
   private final UnaryOperator<String> outer;
   private final Map<String, String> values;
+  private final Set<String> unset = new LinkedHashSet<>();
+  private int firstUnset;
   private int at;
   private long size;
 
@@ -34,13 +41,17 @@ public final class EnvFile {
    * @param file as messages name it
    * @param outer variables that win over those of files where a value uses them, and that a name without a value takes
    * @param earlier what earlier files have
+   * @param report gets the variables that values use and that are not set, such as the parts of a password with dollar signs
    * @return those of earlier files, changed by this one
    */
-  public static Map<String, String> read(String text, String file, UnaryOperator<String> outer, Map<String, String> earlier) {
+  public static Map<String, String> read(String text, String file, UnaryOperator<String> outer, Map<String, String> earlier,
+      Report report) {
     EnvFile reader = new EnvFile(text, file, outer, earlier);
     while (reader.skipToName()) {
       reader.line();
     }
+    Place first = reader.place(reader.firstUnset);
+    reader.unset.forEach(name -> report.unset(first, name));
     return reader.values;
   }
 
@@ -50,6 +61,7 @@ public final class EnvFile {
     text.lines().forEach(line -> {
       String trimmed = line.stripLeading();
       if (!trimmed.isEmpty() && !trimmed.startsWith("#")) {
+        reader.requireUtf8(trimmed);
         int equals = trimmed.indexOf('=');
         String name = equals < 0 ? trimmed : trimmed.substring(0, equals);
         if (name.isBlank() || !name.equals(name.strip()) || name.indexOf(' ') >= 0) {
@@ -64,6 +76,7 @@ public final class EnvFile {
 
   private void put(String name, String value) {
     if (value != null) {
+      requireUtf8(value);
       values.put(name, value);
       size += value.length();
       if (size > MOST_MEBIBYTES << 20) {
@@ -73,8 +86,17 @@ public final class EnvFile {
   }
 
   private ComposeException failed(String cause) {
-    int line = 1 + (int) text.substring(0, at).chars().filter(c -> c == '\n').count();
-    return new ComposeException(new Problem(new Place(file, line), "", cause));
+    return new ComposeException(new Problem(place(at), "", cause));
+  }
+
+  private Place place(int index) {
+    return new Place(file, 1 + (int) text.chars().limit(index).filter(c -> c == '\n').count());
+  }
+
+  private void requireUtf8(String part) {
+    if (TextFile.isDamaged(part)) {
+      throw failed(TextFile.advice(StandardCharsets.UTF_8));
+    }
   }
 
   private boolean skipToName() {
@@ -110,6 +132,7 @@ public final class EnvFile {
     while (at < end && text.charAt(at) != '=' && text.charAt(at) != ':') {
       char c = text.charAt(at);
       if (!isBlank(c) && !Character.isLetterOrDigit(c) && "_.-[]".indexOf(c) < 0) {
+        requireUtf8(text.substring(start, at + 1));
         throw failed("'" + c + "' cannot be in the name of a variable: write NAME=value");
       }
       at++;
@@ -167,7 +190,10 @@ public final class EnvFile {
       return Template.fill(value, name -> {
         String found = outer.apply(name);
         return found == null ? values.get(name) : found;
-      }, name -> {});
+      }, name -> {
+        firstUnset = unset.isEmpty() ? at : firstUnset;
+        unset.add(name);
+      });
     } catch (Template.Failure failure) {
       throw failed(failure.getMessage());
     }

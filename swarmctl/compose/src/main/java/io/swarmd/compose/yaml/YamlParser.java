@@ -41,6 +41,11 @@ final class YamlParser {
   static final String TOO_DEEP = "lists and maps are nested more than " + DEEPEST + " deep here";
   /** Each tab costs another parse of the whole file. */
   private static final int MOST_SINGLE_TABS = 100;
+  /** In characters. Each such anchor or alias costs another parse, too. */
+  private static final long MOST_REREAD = 20_000_000;
+  /** Compose allows these in the name of an anchor. The library does not. */
+  private static final String IN_ANCHORS = "./*&";
+  private static final char PRIVATE_USE = '\uE000';
   private static final Pattern INDENTED_BY_TAB = Pattern.compile("^ *\\t\\s*\\S");
   private static final String TAB = "'\\t(TAB)'";
 
@@ -49,20 +54,30 @@ final class YamlParser {
   /** The documents of a file. */
   static List<Node> parse(String text, String file) {
     LoadSettings settings = LoadSettings.builder().setLabel(file).setSchema(new NothingResolved())
-        .setMaxAliasesForCollections(Integer.MAX_VALUE).build();
+        .setMaxAliasesForCollections(Integer.MAX_VALUE)
+        // The library fails when its buffer ends between the two halves of a character, such as an emoji.
+        .setBufferSize(text.length() + 1).build();
     String current = text;
-    for (int tabs = 0; ; tabs++) {
+    int tabs = 0;
+    long reread = 0;
+    while (true) {
       try {
         List<Node> documents = new ArrayList<>();
         Parser events = new ParserImpl(settings, new StreamReader(settings, current));
         new Composer(settings, new DepthLimit(events, file)).forEachRemaining(documents::add);
         return documents;
       } catch (MarkedYamlEngineException failure) {
+        reread += text.length();
+        String renamed = withAnchorRenamed(current, failure);
+        if (renamed != null && reread < MOST_REREAD) {
+          current = renamed;
+          continue;
+        }
         String without = withoutTab(current, failure);
         if (without == null || tabs > MOST_SINGLE_TABS) {
           throw new ComposeException(problem(current, file, failure));
         }
-        current = tabs == 0 ? withoutTabs(without, settings) : without;
+        current = tabs++ == 0 ? withoutTabs(without, settings) : without;
       } catch (YamlEngineException failure) {
         throw new ComposeException(new Problem(new Place(file, 0), "", current.length() > settings.getCodePointLimit()
             ? "this file has more than " + settings.getCodePointLimit() + " characters"
@@ -136,6 +151,16 @@ final class YamlParser {
     }
   }
 
+  /** Replaces the character of an anchor or alias at which the parser stopped. Null if it stopped at something else. */
+  private static String withAnchorRenamed(String text, MarkedYamlEngineException failure) {
+    if (failure.getContext() == null || !failure.getContext().matches("while scanning an (anchor|alias)")) {
+      return null;
+    }
+    int at = text.offsetByCodePoints(0, failure.getProblemMark().orElseThrow().getIndex());
+    int kind = at < text.length() ? IN_ANCHORS.indexOf(text.charAt(at)) : -1;
+    return kind < 0 ? null : text.substring(0, at) + (char) (PRIVATE_USE + kind) + text.substring(at + 1);
+  }
+
   /** Replaces the tab at which the parser stopped by a space. Null if there is none, or if it indents the line. */
   private static String withoutTab(String text, MarkedYamlEngineException failure) {
     Mark mark = failure.getProblemMark().orElse(null);
@@ -173,6 +198,9 @@ final class YamlParser {
       return "this line is indented wrongly, or has a text with \": \" in it that needs quotes";
     }
     String context = failure.getContext() == null || failure.getContext().isEmpty() ? "" : failure.getContext() + ", ";
+    for (int kind = 0; kind < IN_ANCHORS.length(); kind++) {
+      problem = problem.replace((char) (PRIVATE_USE + kind), IN_ANCHORS.charAt(kind));
+    }
     return "this is no YAML: " + context + problem;
   }
 

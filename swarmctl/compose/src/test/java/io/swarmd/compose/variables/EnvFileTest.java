@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarmd.compose.problem.ComposeException;
+import io.swarmd.compose.problem.Report;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EnvFileTest {
 
   private static Map<String, String> read(String text) {
-    return EnvFile.read(text, "x.env", Map.of("OUTER", "o", "HOST", "shell")::get, Map.of("EARLIER", "e"));
+    return EnvFile.read(text, "x.env", Map.of("OUTER", "o", "HOST", "shell")::get, Map.of("EARLIER", "e"), new Report());
   }
 
   @ParameterizedTest

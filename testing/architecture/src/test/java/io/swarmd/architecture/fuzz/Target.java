@@ -9,6 +9,7 @@ import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.compose.ComposeRequest;
 import io.swarmd.compose.file.FileAccess;
 import io.swarmd.compose.problem.ComposeException;
+import io.swarmd.compose.problem.Report;
 import io.swarmd.compose.project.Project;
 import io.swarmd.compose.variables.EnvFile;
 import io.swarmd.gossip.wire.Envelopes;
@@ -40,7 +41,7 @@ import java.util.stream.Stream;
 public enum Target {
 
   COMPOSE(ComposeException.class, input -> Project.read(new ComposeRequest(Path.of("/shop")), files(input), Map.of("A", "1"))),
-  ENV(ComposeException.class, input -> EnvFile.read(text(input), ".env", _ -> null, Map.of())),
+  ENV(ComposeException.class, input -> EnvFile.read(text(input), ".env", _ -> null, Map.of(), new Report())),
   TEMPLATE(IllegalArgumentException.class, input -> template(text(input))),
   CRON(InvalidScheduleException.class, input -> Cron.parse(text(input), ZoneOffset.UTC)
       .latest(Instant.parse("2026-03-01T00:00:00Z"), Instant.parse("2026-11-01T00:00:00Z"), Instant.EPOCH)),

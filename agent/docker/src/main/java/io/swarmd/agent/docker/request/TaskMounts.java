@@ -10,6 +10,7 @@ import com.github.dockerjava.api.model.MountType;
 import com.github.dockerjava.api.model.VolumeOptions;
 import io.swarmd.api.Driver;
 import io.swarmd.api.Mount;
+import io.swarmd.model.engine.TmpfsOption;
 import io.swarmd.model.resource.Amounts;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,7 +151,7 @@ record TaskMounts(
     /**
      * The options, for example {@code mode=1777,size=64m,exec}.
      *
-     * @throws IllegalArgumentException for an option other than {@code exec} and {@code noexec}
+     * @throws IllegalArgumentException for an option that {@link TmpfsOption} does not know
      */
     static String of(Mount mount) {
       List<String> parts = new ArrayList<>();
@@ -170,8 +171,8 @@ record TaskMounts(
 
     private static List<String> execution(String text) {
       List<String> words = options(text);
-      words.stream().filter(word -> !word.equals("exec") && !word.equals("noexec")).findFirst().ifPresent(other -> {
-        throw new IllegalArgumentException("invalid tmpfs option \"" + other + "\": only exec and noexec are known");
+      words.stream().filter(word -> !TmpfsOption.isKnown(word)).findFirst().ifPresent(other -> {
+        throw new IllegalArgumentException("invalid tmpfs option \"" + other + "\": only " + TmpfsOption.KNOWN + " are known");
       });
       return words;
     }

@@ -108,8 +108,8 @@ class TaskMountsTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
-      "[[\"suid\"]] | invalid tmpfs option \"suid\": only exec and noexec are known",
-      "exec,suid    | invalid tmpfs option \"suid\": only exec and noexec are known",
+      "[[\"suid\"]] | invalid tmpfs option \"suid\": only exec, noexec, uid, gid, nr_inodes, noatime and a size in % are known",
+      "exec,suid    | invalid tmpfs option \"suid\": only exec, noexec, uid, gid, nr_inodes, noatime and a size in % are known",
       "[exec        | 'invalid tmpfs options, a list such as [[\"exec\"]] is expected: [exec'"})
   void otherOptionsOfTemporaryFileSystemsAreRefused(String options, String text) {
     Mount.Builder memory = mount(Mount.Type.TMPFS, "", "/t");

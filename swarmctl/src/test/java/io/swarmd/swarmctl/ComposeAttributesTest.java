@@ -1,0 +1,156 @@
+package io.swarmd.swarmctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.api.ContainerSpec;
+import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.Network;
+import io.swarmd.api.NodeDescription;
+import io.swarmd.api.Privileges;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
+import io.swarmd.model.expansion.TaskTemplates;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Attributes that Docker Compose runs, and that {@code docker stack deploy} rejects or gets wrong. */
+class ComposeAttributesTest {
+
+  private final CommandLineFixture line = new CommandLineFixture();
+  @TempDir private Path folder;
+
+  @AfterEach
+  void close() {
+    line.close();
+  }
+
+  private String file(String text) throws IOException {
+    return Files.writeString(folder.resolve("compose.yaml"), text).toString();
+  }
+
+  private Map<String, ServiceSpec> deploy(String text) throws IOException {
+    line.shows("stack", "deploy", "--resolve-image", "never", "-c", file(text), "shop");
+    return line.control.changes.stream().filter(CreateServiceRequest.class::isInstance)
+        .map(change -> ((CreateServiceRequest) change).getSpec())
+        .collect(Collectors.toMap(spec -> spec.getAnnotations().getName(), spec -> spec));
+  }
+
+  private ServiceSpec web(String attributes) throws IOException {
+    return deploy("services:\n  web:\n    image: x\n" + attributes.indent(4)).get("shop_web");
+  }
+
+  private ContainerSpec container(String attributes) throws IOException {
+    return web(attributes).getTask().getContainer();
+  }
+
+  @Test
+  void networkOfTheNodeDropsPublishedPorts() throws IOException {
+    Network.Builder host = Network.newBuilder().setId("host-id");
+    host.getSpecBuilder().getAnnotationsBuilder().setName("host");
+    line.control.networks.add(host.build());
+
+    ServiceSpec spec = web("network_mode: host\nports: ['8080:8080', '127.0.0.1:81:81']");
+
+    assertThat(spec.getEndpoint().getPortsList()).isEmpty();
+    assertThat(spec.getAnnotations().getLabelsMap().keySet()).noneMatch(label -> label.startsWith("swarmd.host"));
+    assertThat(line.err).contains("compose.yaml:5: services.web.ports is ignored");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"[]", "''", "['']"})
+  void emptyEntrypointClearsThatOfTheImage(String empty) throws IOException {
+    assertThat(container("entrypoint: " + empty + "\ncommand: [echo, own]").getCommandList()).containsExactly("");
+  }
+
+  @Test
+  void emptyEntrypointWithoutACommandGetsAWarning() throws IOException {
+    assertThat(container("entrypoint: []").getCommandList()).isEmpty();
+    assertThat(line.err).contains("services.web.entrypoint is empty");
+  }
+
+  @Test
+  void templatesOfOtherProgramsArriveAsText() throws IOException {
+    ServiceSpec spec = web("environment: {FILE: 'b-{{ .Extension }}', JINJA: '{{ a | b }}{{', SLOT: '{{.Task.Slot}}'}");
+
+    Task task = Task.newBuilder().setSlot(7).setSpec(spec.getTask()).build();
+    assertThat(TaskTemplates.expand(task, NodeDescription.getDefaultInstance()).getSpec().getContainer().getEnvList())
+        .containsExactly("FILE=b-{{ .Extension }}", "JINJA={{ a | b }}{{", "SLOT=7");
+    assertThat(line.err).contains("environment.FILE has {{ }}").doesNotContain("SLOT");
+  }
+
+  @Test
+  void nameWithDotsIsAnAlias() throws IOException {
+    Map<String, ServiceSpec> specs = deploy("services: {wazuh.manager: {image: x}, web: {image: x, depends_on: [wazuh.manager]}}");
+
+    assertThat(specs.get("shop_wazuh-manager").getTask().getNetworks(0).getAliasesList()).containsExactly("wazuh.manager");
+    assertThat(specs.get("shop_web").getAnnotations().getLabelsMap())
+        .containsEntry("swarmd.depends-on", "wazuh-manager:service_started");
+  }
+
+  @Test
+  void namesThatDifferOnlyByADotAreRejected() throws IOException {
+    String file = file("services: {a.b: {image: x}, a-b: {image: x}}");
+
+    line.fails(file + ":1: services.a.b gets the same name on a cluster as a-b: rename one of them",
+        "stack", "deploy", "-c", file, "shop");
+  }
+
+  @Test
+  void migrationLeavesOutSharedUpdateSettings() throws IOException {
+    Map<String, ServiceSpec> specs = deploy("""
+        x-all: &all {image: x, deploy: {update_config: {order: start-first}}}
+        services:
+          migrate: *all
+          web: {<<: *all, depends_on: {migrate: {condition: service_completed_successfully}}}
+        """);
+
+    assertThat(specs.get("shop_migrate").hasUpdate()).isFalse();
+    assertThat(specs.get("shop_web").hasUpdate()).isTrue();
+  }
+
+  @Test
+  void scriptsStayExecutable() throws IOException {
+    Files.setPosixFilePermissions(Files.writeString(folder.resolve("run"), "echo"), PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.setPosixFilePermissions(Files.writeString(folder.resolve("key"), "k"), PosixFilePermissions.fromString("rw-------"));
+
+    ContainerSpec container = deploy("""
+        services: {web: {image: x, configs: [run], secrets: [key]}}
+        configs: {run: {file: ./run}}
+        secrets: {key: {file: ./key}}
+        """).get("shop_web").getTask().getContainer();
+
+    assertThat(container.getConfigs(0).getFile().getMode()).isEqualTo(0555);
+    assertThat(container.getSecrets(0).getFile().getMode()).isEqualTo(0444);
+  }
+
+  @Test
+  void usualTmpfsOptionsAreTaken() throws IOException {
+    ContainerSpec container = container("tmpfs: ['/a:rw,noexec,nosuid,nodev,size=64m', '/b:exec,uid=1000,size=10%']");
+
+    assertThat(container.getMountsList()).map(mount -> mount.getTmpfsOptions().getOptions())
+        .containsExactly("", "[[\"exec\"],[\"uid\",\"1000\"],[\"size\",\"10%\"]]");
+    assertThat(container.getMounts(0).getTmpfsOptions().getSizeBytes()).isEqualTo(64 << 20);
+  }
+
+  @Test
+  void usualSecurityOptionsAreTaken() throws IOException {
+    Files.writeString(folder.resolve("p.json"), "\ufeff{\r\n  \"defaultAction\": \"SCMP_ACT_ALLOW\"\r\n}\r\n");
+
+    Privileges privileges =
+        container("security_opt: [apparmor=docker-default, seccomp=./p.json, 'label:type:x', 'label=level:s0:c1']").getPrivileges();
+
+    assertThat(privileges.hasApparmor()).isFalse();
+    assertThat(privileges.getSeccomp().getProfile().toStringUtf8()).isEqualTo("{\"defaultAction\": \"SCMP_ACT_ALLOW\"}");
+    assertThat(privileges.getSelinuxContext().getType()).isEqualTo("x");
+    assertThat(privileges.getSelinuxContext().getLevel()).isEqualTo("s0:c1");
+  }
+}
