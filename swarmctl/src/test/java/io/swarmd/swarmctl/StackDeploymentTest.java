@@ -374,7 +374,7 @@ class StackDeploymentTest {
     return Files.writeString(folder.resolve("compose.yaml"), """
         services:
           web: {image: nginx, volumes: ['data:/data', {type: cluster, source: 'group:g', target: /g}]}
-        secrets: {key: {file: /dev/null}}
+        secrets: {key: {file: compose.yaml}}
         volumes:
           data:
             driver: disks

@@ -157,7 +157,7 @@ class StackImagesTest {
   @Test
   void dockerGetsWhatTheFileSays() throws IOException {
     installDocker();
-    Files.writeString(folder.resolve("token"), "");
+    Files.writeString(folder.resolve("token"), "t");
     String file = file("""
         image: shop/web
         build:

@@ -60,6 +60,11 @@ public final class Invocation {
     return new Invocation(session, otherSocket, resolveNames, given, arguments);
   }
 
+  /** The manager that the command goes to, as {@code Destination} takes it. */
+  public String address() {
+    return socket;
+  }
+
   /** Returns the client of the Control service; connects on first use. */
   public ControlGrpc.ControlBlockingStub control() {
     if (control == null) {

@@ -148,8 +148,12 @@ public final class ApiEndpoint {
     throw new IOException(file + " holds no certificate in PEM form");
   }
 
-  String host() {
+  public String host() {
     return host;
+  }
+
+  Path certificates() {
+    return certificates;
   }
 
   /** Says what to do when the server refuses the handshake. */

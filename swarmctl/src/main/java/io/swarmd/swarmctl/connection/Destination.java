@@ -59,6 +59,40 @@ public final class Destination {
     }
   }
 
+  /** Whether the manager at an address runs on the machine of this program. */
+  public static boolean isThisMachine(String address, Function<String, String> environment) {
+    return api(address, environment).filter(api -> !api.host().startsWith(UNIX)).isEmpty();
+  }
+
+  /** The Docker API that the user has chosen by a flag or a login; empty for a control socket. */
+  public static Optional<ApiEndpoint> api(String address, Function<String, String> environment) {
+    Destination destination = new Destination(environment);
+    try {
+      if (address.startsWith(HOST)) {
+        return Optional.of(destination.ofHost(address.substring(HOST.length())));
+      }
+      if (address.startsWith(CONTEXT)) {
+        return Optional.of(DockerContext.named(address.substring(CONTEXT.length()), environment).endpoint());
+      }
+      return Files.notExists(Path.of(address.replaceFirst("^" + UNIX, ""))) ? destination.inPlaceOf(address) : Optional.empty();
+    } catch (IOException unusable) {
+      throw Status.UNAVAILABLE.withDescription(unusable.getMessage()).asRuntimeException();
+    }
+  }
+
+  /** The variables that lead {@code docker} to the manager that {@code --context} or {@code --host} names; else none. */
+  public static Map<String, String> dockerVariables(String address, Function<String, String> environment) {
+    if (address.startsWith(CONTEXT)) {
+      return Map.of("DOCKER_CONTEXT", address.substring(CONTEXT.length()));
+    }
+    if (!address.startsWith(HOST)) {
+      return Map.of();
+    }
+    ApiEndpoint api = api(address, environment).orElseThrow();
+    return api.host().startsWith(UNIX) ? Map.of("DOCKER_HOST", api.host())
+        : Map.of("DOCKER_HOST", api.host(), "DOCKER_TLS_VERIFY", "1", "DOCKER_CERT_PATH", api.certificates().toString());
+  }
+
   private Channel gateway(String address, ApiEndpoint endpoint) {
     return gateways.computeIfAbsent(address, first -> new GatewayChannel(endpoint));
   }

@@ -99,7 +99,8 @@ public final class SocketConnection {
       throw Status.UNAVAILABLE.withDescription(reason.contains("permission denied")
           ? "no access to the manager at " + address + " (" + reason + "): run this as the user swarmd runs as"
           : "no manager answers at " + address + " (" + reason + "): run this on a manager, or name the path that its "
-              + "--listen-control-api has with --socket; workers have none").asRuntimeException();
+              + "--listen-control-api has with --socket; workers have none. On another machine, give --context or --host")
+          .asRuntimeException();
     }
   }
 

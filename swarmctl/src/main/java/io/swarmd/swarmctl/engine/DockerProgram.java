@@ -2,6 +2,7 @@ package io.swarmd.swarmctl.engine;
 
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.connection.Destination;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,6 +23,9 @@ public final class DockerProgram {
   /** The environment variables that {@code docker} reads besides its configuration. */
   private static final List<String> SETTINGS = List.of("DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_CONFIG", "DOCKER_CERT_PATH",
       "DOCKER_TLS", "DOCKER_TLS_VERIFY", "DOCKER_API_VERSION", "DOCKER_BUILDKIT", "BUILDX_BUILDER", "HOME", "PATH");
+  /** Those that choose the Engine. */
+  private static final List<String> ENGINE_SETTINGS =
+      List.of("DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_CERT_PATH", "DOCKER_TLS", "DOCKER_TLS_VERIFY");
 
   private final Invocation in;
   private final Path program;
@@ -90,6 +94,12 @@ public final class DockerProgram {
         new ProcessBuilder(Stream.concat(Stream.of(program.toString()), arguments.stream()).toList());
     SETTINGS.forEach(name -> in.variable(name).ifPresentOrElse(
         value -> command.environment().put(name, value), () -> command.environment().remove(name)));
+    Map<String, String> chosen = Destination.dockerVariables(in.address(), name -> in.variable(name).orElse(null));
+    if (!chosen.isEmpty()) {
+      // An image must be built where the stack goes.
+      command.environment().keySet().removeAll(ENGINE_SETTINGS);
+      command.environment().putAll(chosen);
+    }
     command.environment().putAll(variables);
     return command;
   }

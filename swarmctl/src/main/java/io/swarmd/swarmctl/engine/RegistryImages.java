@@ -7,6 +7,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.swarmd.api.Platform;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.connection.ApiEndpoint;
+import io.swarmd.swarmctl.connection.Destination;
 import io.swarmd.swarmctl.connection.DockerContext;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -17,7 +18,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Resolves image names to their current digests in registries, through the Engine that {@code docker} would use. */
+/** Resolves image names to their current digests in registries, through the chosen Docker API, or else docker's Engine. */
 public final class RegistryImages {
 
   private static final String USUAL_ENGINE = "unix:///var/run/docker.sock";
@@ -37,12 +38,14 @@ public final class RegistryImages {
     }
   }
 
+  private final Optional<ApiEndpoint> chosen;
   private final String engine;
   private final Function<String, String> environment;
 
   public RegistryImages(Invocation in) {
     environment = name -> in.variable(name).orElse(null);
-    engine = in.variable("DOCKER_HOST").filter(host -> !host.isEmpty())
+    chosen = Destination.api(in.address(), environment);
+    engine = chosen.map(ApiEndpoint::host).or(() -> in.variable("DOCKER_HOST").filter(host -> !host.isEmpty()))
         .or(() -> DockerProgram.find(in).flatMap(docker ->
             docker.ask("context", "inspect", "--format", "{{.Endpoints.docker.Host}}")).filter(host -> !host.isEmpty()))
         .orElse(USUAL_ENGINE);
@@ -61,8 +64,9 @@ public final class RegistryImages {
       throw new UnknownImageException("swarmctl does not reach the Engine at " + engine + ": use unix:// or tcp://");
     }
     try {
+      ApiEndpoint api = chosen.isPresent() ? chosen.get() : ApiEndpoint.ofDocker(engine, environment);
       // Without a version, as Engines refuse those that are too old for them.
-      return Optional.of(read(ApiEndpoint.ofDocker(engine, environment).get("/distribution/" + image + "/json",
+      return Optional.of(read(api.get("/distribution/" + image + "/json",
           login.map(text -> "X-Registry-Auth: " + text + "\r\n").orElse(""), PATIENCE)));
     } catch (SocketTimeoutException silent) {
       throw new UnknownImageException("the Engine does not answer");

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Shows the versions of a service, and how two of them differ. */
-final class VersionCommands {
+public final class VersionCommands {
 
   private record Row(ShownVersion shown, ServiceVersion version) {}
 
@@ -83,7 +83,11 @@ final class VersionCommands {
   }
 
   private static List<ServiceVersion> versions(Invocation in) {
-    Service service = Objects.service(in.control(), in.arguments().getFirst());
+    return versions(in, Objects.service(in.control(), in.arguments().getFirst()));
+  }
+
+  /** All versions that managers keep, oldest first. */
+  public static List<ServiceVersion> versions(Invocation in, Service service) {
     return ServiceHistory.of(service, stored(in, service.getId()));
   }
 

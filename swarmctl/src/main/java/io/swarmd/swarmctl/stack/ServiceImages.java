@@ -34,6 +34,8 @@ final class ServiceImages {
 
   private final Invocation in;
   private final Project project;
+  private final boolean builds;
+  private final Set<String> unbuilt = new HashSet<>();
   private final Map<String, Optional<RegistryImage>> asked = new HashMap<>();
   /** Names of images of this machine's Engine, by service. */
   private final Map<String, String> local = new HashMap<>();
@@ -41,9 +43,16 @@ final class ServiceImages {
   private RegistryImages registries;
   private DockerProgram docker;
 
-  ServiceImages(Invocation in, Project project) {
+  /** @param builds false to change nothing: services then keep the local images that they have */
+  ServiceImages(Invocation in, Project project, boolean builds) {
     this.in = in;
     this.project = project;
+    this.builds = builds;
+  }
+
+  /** The names of the services whose images were not built, although a deploy would. */
+  Set<String> unbuilt() {
+    return unbuilt;
   }
 
   /**
@@ -60,10 +69,10 @@ final class ServiceImages {
     }
     String policy = service.pullPolicy().orElse(isSourceMissing ? "missing" : "build");
     if (policy.equals("never") || isBuilt && (policy.equals("build") || service.image().isEmpty())) {
-      return withLocal(service, wanted);
+      return withLocal(service, wanted, stored);
     }
     if (isBuilt && registryImage(wanted).isEmpty()) {
-      return withLocal(service, wanted);
+      return withLocal(service, wanted, stored);
     }
     return resolved(wanted, stored);
   }
@@ -116,12 +125,30 @@ final class ServiceImages {
     }
   }
 
-  private ServiceSpec withLocal(Service service, ServiceSpec wanted) {
+  private ServiceSpec withLocal(Service service, ServiceSpec wanted, Optional<ServiceSpec> stored) {
+    DockerProgram program = docker(service);
+    if (!builds && !isThere(service)) {
+      unbuilt.add(wanted.getAnnotations().getName());
+      return stored.map(ServiceSpec::getTask).map(task ->
+          withLocal(wanted, task.getContainer().getImage(), task.getPlacement().getPlatformsList())).orElse(wanted);
+    }
     String image = local(service);
-    List<String> platform = List.of(docker(service).ask("image", "inspect", "--format", "{{.Os}} {{.Architecture}}", image)
-        .orElse("").split(" "));
-    ServiceSpec.Builder spec = with(wanted, image, platform.size() < 2 ? List.of()
-        : List.of(Platform.newBuilder().setOs(platform.get(0)).setArchitecture(platform.get(1)).build())).toBuilder();
+    List<String> platform = List.of(program.ask("image", "inspect", "--format", "{{.Os}} {{.Architecture}}",
+        builds ? image : service.image().orElse(repository(service))).orElse("").split(" ", -1));
+    return withLocal(wanted, image, platform.size() < 2 ? List.of()
+        : List.of(Platform.newBuilder().setOs(platform.get(0)).setArchitecture(platform.get(1)).build()));
+  }
+
+  private static boolean isThere(Service service) {
+    return service.pullPolicy().filter("never"::equals).isPresent();
+  }
+
+  private String repository(Service service) {
+    return (project.name() + "-" + service.name()).toLowerCase(Locale.ROOT);
+  }
+
+  private static ServiceSpec withLocal(ServiceSpec wanted, String image, List<Platform> platforms) {
+    ServiceSpec.Builder spec = with(wanted, image, platforms).toBuilder();
     // Stock Docker Engines would ask a registry for it, so no task is for them.
     spec.getAnnotationsBuilder().putLabels(ServiceTranslation.IMAGE_LABEL, image)
         .putLabels(ServiceOption.BUILT_IMAGE.label(), image);
@@ -137,8 +164,8 @@ final class ServiceImages {
     if (!building.add(service.name())) {
       throw refusal(service, "is built from itself: remove one of the additional_contexts in the circle");
     }
-    String repository = (project.name() + "-" + service.name()).toLowerCase(Locale.ROOT);
-    boolean isThere = service.pullPolicy().filter("never"::equals).isPresent();
+    String repository = repository(service);
+    boolean isThere = isThere(service);
     String found = isThere ? service.image().orElse(repository) : repository;
     if (!isThere) {
       new ImageBuild(project, service, service.build().orElseThrow(), other -> local(project.services().get(other)))
@@ -149,7 +176,7 @@ final class ServiceImages {
         project.problem("is never, and the Engine here has no image " + found + ": pull or build it first", "services",
             service.name(), "pull_policy").toString()));
     String name = repository + ":" + id.substring(id.startsWith(HASH) ? HASH.length() : 0).substring(0, SHORT_ID);
-    if (docker(service).ask("tag", id, name).isEmpty()) {
+    if (builds && docker(service).ask("tag", id, name).isEmpty()) {
       throw refusal(service, "cannot be named " + name + ": docker rejects it");
     }
     local.put(service.name(), name);

@@ -29,7 +29,6 @@ import io.swarmd.compose.project.Networking.Attachment;
 import io.swarmd.compose.project.Networking.Port;
 import io.swarmd.compose.project.Project;
 import io.swarmd.compose.project.Service;
-import io.swarmd.compose.project.Service.Condition;
 import io.swarmd.compose.project.Storage.FileMount;
 import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.expansion.TaskTemplates;
@@ -406,9 +405,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
 
   /** Whether another service waits for this one to complete. Then it is a job, as other services never complete. */
   private boolean isAwaited() {
-    return service.deploy().mode().isEmpty() && project.services().values().stream()
-        .map(other -> other.dependsOn().get(service.name()))
-        .anyMatch(dependency -> dependency != null && dependency.condition() == Condition.SERVICE_COMPLETED_SUCCESSFULLY);
+    return service.deploy().mode().isEmpty() && project.awaitedServices().contains(service.name());
   }
 
   private void mode(ServiceSpec.Builder spec) {

@@ -249,7 +249,8 @@ class SocketConnectionTest {
     assertThatThrownBy(() -> SocketConnection.connect(path))
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessage("UNAVAILABLE: no manager answers at " + path + " (no such file or directory): run this on a manager, or "
-            + "name the path that its --listen-control-api has with --socket; workers have none");
+            + "name the path that its --listen-control-api has with --socket; workers have none. On another machine, give "
+            + "--context or --host");
   }
 
   @Test

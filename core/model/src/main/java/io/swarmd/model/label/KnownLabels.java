@@ -14,12 +14,14 @@ import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.container.NodeDevices;
 import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.model.engine.EngineApi;
+import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.placement.NodeRanking;
 import io.swarmd.model.port.HostAddresses;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.scaling.ScalingTarget;
@@ -55,6 +57,9 @@ public final class KnownLabels {
       service(StartOrder.LABEL, "`db:service_healthy,cache`",
           "starts the service [after others](../services/services.md#start-order)")
           .members(CHECKED).since(THIRD, MANAGERS).validatedBy(spec -> StartOrder.validate(spec.getAnnotations())),
+      service(PackedFiles.LABEL, "`/etc/nginx/conf.d`", "unpacks the configs and secrets with these targets; `swarmctl stack "
+          + "deploy` sets it for [mounted folders](compose-files/10-11-deploys.md#10-files-beside-the-compose-file)")
+          .members(FREE).since(Release.FOURTH, NODES).replacesTasksUnless((_, _) -> false),
 
       setting(ContainerSetting.GPUS, "`all`, `2`, `device=0,1`", "gives it [GPUs](../services/devices.md)").members(CHECKED),
       setting(ContainerSetting.DEVICES, "`/dev/dri`", "gives it [devices](../services/devices.md)").members(CHECKED),

@@ -13,6 +13,7 @@ import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.model.engine.EngineApi;
 import io.swarmd.model.engine.EngineNeed;
 import io.swarmd.model.engine.NewerOption;
+import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.node.NetworkCarrier;
@@ -38,7 +39,7 @@ import java.util.stream.Stream;
 public enum NodeRules {
 
   TEAM, PLUGINS, CONSTRAINTS, PLATFORM, NETWORKS, CONTAINER, ENGINE_API, DISK, HOST_ADDRESSES, BUILT_IMAGE, BLUE_GREEN,
-  VOLUME_COPIES, RELEASE, SETTINGS;
+  VOLUME_COPIES, FOLDERS, RELEASE, SETTINGS;
 
   /** Most nodes meet constraints with these keys, so the others explain more and come first. */
   private static final List<String> USUAL_KEYS = List.of("node.role", "node.platform.");
@@ -83,6 +84,10 @@ public enum NodeRules {
       case BLUE_GREEN -> when(labels.containsLabels(RolloutPolicy.UPDATE), () -> swarmd("blue-green updates"));
       case VOLUME_COPIES -> when(Sticky.of(labels) == Sticky.MOVE,
           () -> NodeRule.of("swarmd for " + Sticky.LABEL + "=move", "no swarmd that copies volumes", Sticky::copies));
+      // Others would mount the packed data as it is.
+      case FOLDERS -> when(labels.containsLabels(PackedFiles.LABEL), () -> NodeRule.of("swarmd for mounted folders",
+          "no swarmd with a Docker Engine", node -> NetworkCarrier.of(node) != NetworkCarrier.DOCKER_ENGINE
+              && EngineNeed.isMetBy(node.getDescription())));
       // An older release would ignore the label.
       case RELEASE -> KnownLabels.neededByNodes(labels).map(label -> NodeRule.of("a newer swarmd for label " + label.name(),
           "swarmd too old", node -> !label.since().isUnknownTo(node.getDescription())));

@@ -72,7 +72,7 @@ public final class SpecChange {
   }
 
   /** Scaling does not, so new tasks need not wait then: an outage of one service must not spread to others. */
-  static boolean replacesTasks(Service before, Service after) {
+  public static boolean replacesTasks(Service before, Service after) {
     Task running = TaskTemplate.of(before, Optional.empty(), Instant.EPOCH)
         .make("", Slot.numbered(before.getId(), 1), TaskState.RUNNING).toBuilder()
         .clearSpecVersion().setStatus(TaskStatus.newBuilder().setState(TaskState.RUNNING)).build();

@@ -27,8 +27,10 @@ import java.util.TreeSet;
  *
  * @param project with active services only
  * @param inactive names of services whose profiles are not active
+ * @param awaited names of services whose completion others wait for, active or not
  */
-public record ProjectSource(String name, Path directory, List<Path> files, Fields project, Set<String> inactive) {
+public record ProjectSource(String name, Path directory, List<Path> files, Fields project, Set<String> inactive,
+    Set<String> awaited) {
 
   private static final String NAME_VARIABLE = "COMPOSE_PROJECT_NAME";
 
@@ -49,6 +51,7 @@ public record ProjectSource(String name, Path directory, List<Path> files, Field
     Fields project = Defaults.apply(whole, name, found.directory());
     SequencedMap<String, Value> services = new TreeMap<>();
     Set<String> inactive = new TreeSet<>();
+    Set<String> awaited = awaited((Fields) project.get("services"));
     Environment environment = new Environment(sources);
     ((Fields) project.get("services")).fields().forEach((key, service) -> {
       if (isActive((Fields) service, active)) {
@@ -61,7 +64,21 @@ public record ProjectSource(String name, Path directory, List<Path> files, Field
     project = project.with("services", new Fields(services, project.get("services").place()));
     Consistency.check(project, inactive, root);
     sources.report().check();
-    return new ProjectSource(name, found.directory(), found.files(), project, inactive);
+    return new ProjectSource(name, found.directory(), found.files(), project, inactive, awaited);
+  }
+
+  private static Set<String> awaited(Fields services) {
+    Set<String> awaited = new TreeSet<>();
+    for (Value service : services.fields().values()) {
+      if (((Fields) service).get("depends_on") instanceof Fields others) {
+        others.fields().forEach((key, other) -> {
+          if (other instanceof Fields waiting && "service_completed_successfully".equals(Value.plain(waiting.get("condition")))) {
+            awaited.add(key);
+          }
+        });
+      }
+    }
+    return awaited;
   }
 
   private static boolean isActive(Fields service, Collection<String> active) {

@@ -28,6 +28,7 @@ import java.util.Set;
  * @param directory where relative paths begin
  * @param files that were read first; not those that they include or extend
  * @param inactiveServices those whose profiles are not active
+ * @param awaitedServices those whose completion a service waits for, also one that is not active
  * @param warnings to show to the user
  * @param source all of it in long form, with places
  */
@@ -41,6 +42,7 @@ public record Project(
     Map<String, FileObject> configs,
     Map<String, FileObject> secrets,
     Set<String> inactiveServices,
+    Set<String> awaitedServices,
     Map<String, Object> extensions,
     List<Problem> warnings,
     Fields source) {
@@ -71,6 +73,7 @@ public record Project(
         project.named("configs", (_, config) -> FileObject.read(config, sources.variablesAt(config.fields().place()))),
         project.named("secrets", (_, secret) -> FileObject.read(secret, sources.variablesAt(secret.fields().place()))),
         read.inactive(),
+        read.awaited(),
         project.extensions(),
         sources.report().warnings(),
         read.project());

@@ -48,12 +48,12 @@ public final class Progress {
       Flag.toggle("--wait", "wait until all tasks run, showing progress; fail once they never will");
   private static final Flag DETACH =
       Flag.toggle("--detach", "-d", "return at once, as without --wait; --detach=false waits");
-  private static final Flag TIMEOUT =
+  static final Flag TIMEOUT =
       Flag.span("--timeout", "", "wait, but give up after this long, not succeeding");
   public static final List<Flag> FLAGS = List.of(WAIT, DETACH, TIMEOUT);
   public static final Flag QUIET = Flag.toggle("--quiet", "-q", "when waiting: show no progress");
 
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
+  static final Duration LOOK_AGAIN = Duration.ofMillis(250);
   /** How long tasks must run before the service counts as converged, unless its update configuration sets a time. */
   private static final Duration STEADY = Duration.ofSeconds(5);
   /** Timeout of one request. */
@@ -71,12 +71,19 @@ public final class Progress {
   private final Names nodes;
   private final Reasons reasons;
   private final Deadline deadline;
+  private final boolean listsTasks;
   private long answered;
+  private long count;
+  private boolean troubled;
+  private boolean waitsForOthers;
+  private Optional<Long> pausedSince = Optional.empty();
   private boolean verifying;
   private long reached;
   private String lastLine = "no answer of a manager yet";
 
-  private Progress(Invocation in, Service asked, Display display) {
+  /** @param listsTasks whether the display gets a line for each task */
+  Progress(Invocation in, Service asked, Display display, boolean listsTasks) {
+    this.listsTasks = listsTasks;
     this.in = in;
     this.asked = asked;
     this.name = asked.getSpec().getAnnotations().getName();
@@ -89,32 +96,56 @@ public final class Progress {
 
   /** Does nothing without the flag for waiting. */
   public static void follow(Invocation in, Service service) {
+    if (isWanted(in)) {
+      try (InterruptNotice _ = InterruptNotice.onInterrupt(in, "service", service.getSpec().getAnnotations().getName())) {
+        new Progress(in, service, display(in), in.drawsErrors()).run();
+      }
+    }
+  }
+
+  static boolean isWanted(Invocation in) {
     boolean detached = in.given(DETACH.name()) ? in.on(DETACH.name()) : !in.given(TIMEOUT.name());
-    if (detached && !in.on(WAIT.name())) {
-      return;
-    }
-    Display display = in.on(QUIET.name()) ? new Display.Silence()
+    return !detached || in.on(WAIT.name());
+  }
+
+  static Display display(Invocation in) {
+    return in.on(QUIET.name()) ? new Display.Silence()
         : in.drawsErrors() ? new Display.Panel(in.err()) : new Display.ChangedLines(in.err());
-    try (InterruptNotice _ = InterruptNotice.onInterrupt(in, service)) {
-      new Progress(in, service, display).run();
-    }
   }
 
   private void run() {
     while (!done()) {
       if (deadline.over()) {
-        throw new CommandException("service " + name + " did not converge within "
-            + Durations.format(in.span(TIMEOUT.name())) + ": " + lastLine + seeTasks());
+        throw late(in.span(TIMEOUT.name()));
       }
       in.sleep(LOOK_AGAIN);
     }
+  }
+
+  CommandException late(Duration limit) {
+    return new CommandException(
+        "service " + name + " did not converge within " + Durations.format(limit) + ": " + lastLine + seeTasks());
+  }
+
+  /** How many tasks ran or had completed at the last look. */
+  long count() {
+    return count;
+  }
+
+  /** Whether a task found no node at the last look, or kept failing. */
+  boolean isTroubled() {
+    return troubled;
+  }
+
+  boolean waitsForOthers() {
+    return waitsForOthers;
   }
 
   private String seeTasks() {
     return "; see 'service ps " + name + "'";
   }
 
-  private boolean done() {
+  boolean done() {
     try {
       boolean done = check();
       answered = in.nanos();
@@ -136,6 +167,8 @@ public final class Progress {
         control.getService(GetServiceRequest.newBuilder().setServiceId(asked.getId()).build()).getService();
     ServiceStatus status = control.listServiceStatuses(
         ListServiceStatusesRequest.newBuilder().addServices(asked.getId()).build()).getStatuses(0);
+    troubled = false;
+    waitsForOthers = stored.getWaitsForOthers();
     if (EffectiveService.isStopped(stored.getSpec())) {
       return status.getRunningTasks() == 0;
     }
@@ -150,10 +183,9 @@ public final class Progress {
       return false;
     }
     if (waitsForPromotion(stored)) {
-      display.printLine("service " + name + " waits: " + VisibleText.value(stored.getUpdateStatus().getMessage()));
-      NextSteps.of(stored).forEach(display::printLine);
-      return true;
+      return haveCanariesHeld(stored);
     }
+    pausedSince = Optional.empty();
     Service service = EffectiveService.of(stored);
     List<Task> current = control.listTasks(ListTasksRequest.newBuilder().setFilters(ListTasksRequest.Filters
         .newBuilder().addServiceIds(asked.getId()).setUpToDate(!scheduled)).build()).getTasksList().stream()
@@ -162,8 +194,9 @@ public final class Progress {
     reasons.ask(current);
     ServiceProgress standing = ServiceProgress.of(asked, service, status, current, reasons::of);
     lastLine = standing.summary();
-    List<String> tasks =
-        in.drawsErrors() ? TaskLines.of(service, current, reasons::of, nodes::node) : List.of();
+    count = standing.done();
+    troubled = ServiceProgress.isTroubled(service, current);
+    List<String> tasks = listsTasks ? TaskLines.of(service, current, reasons::of, nodes::node) : List.of();
     display.show(tasks.isEmpty() ? lastLine : standing.count(), tasks);
     standing.permanentFailure().ifPresent(why -> {
       throw new CommandException(why + seeTasks());
@@ -176,6 +209,21 @@ public final class Progress {
     Rollout.Trial trial = service.getRollout().getTrial();
     return service.getRollout().hasTrial() && trial.getFailure().isEmpty() && !trial.getPromote()
         && service.getUpdateStatus().getState() == UpdateState.PAUSED;
+  }
+
+  /** Canaries are watched as long as other new tasks, since managers take back those that fail. */
+  private boolean haveCanariesHeld(Service service) {
+    if (pausedSince.isEmpty()) {
+      pausedSince = Optional.of(in.nanos());
+      lastLine = "its canaries are being watched";
+      display.printLine("verify: waiting " + Durations.format(steady(service)) + " to verify that tasks are stable");
+    }
+    if (in.nanos() - pausedSince.orElseThrow() < steady(service).toNanos()) {
+      return false;
+    }
+    display.printLine("service " + name + " waits: " + VisibleText.value(service.getUpdateStatus().getMessage()));
+    NextSteps.of(service).forEach(display::printLine);
+    return true;
   }
 
   /** A job is final when it is complete; a service when its tasks have run for a while and no update is in progress. */
@@ -206,7 +254,7 @@ public final class Progress {
   }
 
   /** The output for progress. */
-  sealed interface Display {
+  interface Display {
 
     /**
      * Shows the current state.
@@ -334,7 +382,7 @@ public final class Progress {
   }
 
   /** If the user interrupts the command, prints that only the waiting ends, and how to see the state again. */
-  private static final class InterruptNotice implements AutoCloseable {
+  static final class InterruptNotice implements AutoCloseable {
 
     private final Thread hook;
 
@@ -342,18 +390,18 @@ public final class Progress {
       this.hook = hook;
     }
 
-    static InterruptNotice onInterrupt(Invocation in, Service service) {
+    static InterruptNotice onInterrupt(Invocation in, String kind, String name) {
       Thread hook = new Thread(() -> {
         in.err().println();
-        in.err().println(text(service.getSpec().getAnnotations().getName()));
+        in.err().println(text(kind, name));
         in.err().flush();
       }, "farewell");
       Runtime.getRuntime().addShutdownHook(hook);
       return new InterruptNotice(hook);
     }
 
-    static String text(String name) {
-      return "No longer waiting: service " + name + " is still being changed; see 'service ps " + name + "'";
+    static String text(String kind, String name) {
+      return "No longer waiting: " + kind + " " + name + " is still being changed; see '" + kind + " ps " + name + "'";
     }
 
     @Override
@@ -370,7 +418,7 @@ public final class Progress {
   static final class TaskLines {
 
     /** With more tasks than this only the count is shown. */
-    private static final int MAX = 20;
+    static final int MAX = 20;
     /** The length of the longest state, and a blank. */
     private static final int STATE_WIDTH = 10;
 

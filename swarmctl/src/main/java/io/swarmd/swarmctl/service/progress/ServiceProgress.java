@@ -1,6 +1,7 @@
 package io.swarmd.swarmctl.service.progress;
 
 import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
+import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
@@ -40,6 +41,31 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
         ? "no node takes a task yet" : obstacle(current, waiting);
     return service.hasJobStatus() ? ofJob(service, status, current, obstacle)
         : ofService(asked, service, status, current, obstacle, waiting);
+  }
+
+  /**
+   * Whether a task finds no node, or the tasks of a slot keep failing. Either may go on for ever.
+   *
+   * @param current the tasks with the current spec
+   */
+  static boolean isTroubled(Service service, List<Task> current) {
+    if (current.isEmpty()) {
+      return ServiceMode.of(service) == ServiceMode.GLOBAL || ServiceMode.of(service) == ServiceMode.GLOBAL_JOB;
+    }
+    List<Task> ofRun = current.stream()
+        .filter(task -> !service.hasJobStatus() || task.getJobIteration().equals(service.getJobStatus().getJobIteration())).toList();
+    RestartPolicy restart = service.getSpec().getTask().getRestart();
+    boolean isEndless = restart.getMaxAttempts() == 0 || restart.hasWindow();
+    return ofRun.stream().anyMatch(task -> TaskStates.wanted(task) && !task.getWaitsForOthers()
+            && task.getStatus().getState().getNumber() <= TaskState.PENDING_VALUE)
+        || isEndless && SlotTasks.of(service, ofRun).stream().anyMatch(slot -> slot.stream().noneMatch(ServiceProgress::up)
+            // Managers may keep only one ended task of a slot. Then the next one, which waits for its delay, tells.
+            && failures(slot) >= (SlotTasks.newest(slot).getDesiredState() == TaskState.READY ? 1 : ENOUGH_ENDS));
+  }
+
+  private static long failures(List<Task> slot) {
+    return slot.stream().map(task -> task.getStatus().getState())
+        .filter(state -> state == TaskState.FAILED || state == TaskState.REJECTED).count();
   }
 
   /** Whether an update or its rollback is in progress. */

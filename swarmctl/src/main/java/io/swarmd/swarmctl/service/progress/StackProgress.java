@@ -1,0 +1,147 @@
+package io.swarmd.swarmctl.service.progress;
+
+import io.swarmd.api.Service;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.swarmctl.command.Deadline;
+import io.swarmd.swarmctl.command.Invocation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Waits for all services of a stack together, so that one that fails ends the waiting for those that depend on it. Without a
+ * timeout it also gives up when a service is stuck, since scripts wait for a deploy.
+ */
+public final class StackProgress {
+
+  /** Long enough for services that fail until another one is up, and for a node that restarts. */
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  private final Invocation in;
+  private final String stack;
+  private final Progress.Display display;
+  private final List<Followed> services = new ArrayList<>();
+  /** When the last service that does not wait for others was seen at work. */
+  private long lastWork;
+
+  private StackProgress(Invocation in, String stack) {
+    this.in = in;
+    this.stack = stack;
+    this.display = Progress.display(in);
+    this.lastWork = in.nanos();
+  }
+
+  /**
+   * Does nothing without the flag for waiting.
+   *
+   * @param deployed each after those that it waits for, so that an error names the cause
+   */
+  public static void follow(Invocation in, String stack, List<Service> deployed) {
+    if (Progress.isWanted(in)) {
+      try (Progress.InterruptNotice _ = Progress.InterruptNotice.onInterrupt(in, "stack", stack)) {
+        new StackProgress(in, stack).run(deployed);
+      }
+    }
+  }
+
+  private void run(List<Service> deployed) {
+    deployed.forEach(service -> services.add(new Followed(service)));
+    Deadline deadline = in.deadline(Progress.TIMEOUT.name());
+    while (!isDone()) {
+      List<Followed> open = open();
+      Followed cause = open.stream().filter(service -> !service.progress.waitsForOthers()).findFirst().orElse(open.getFirst());
+      if (!cause.progress.waitsForOthers()) {
+        lastWork = in.nanos();
+      }
+      if (deadline.over()) {
+        throw cause.progress.late(in.span(Progress.TIMEOUT.name()));
+      }
+      if (!in.given(Progress.TIMEOUT.name())) {
+        open.forEach(Followed::failIfStuck);
+        if (in.nanos() - lastWork > PATIENCE.toNanos()) {
+          throw cause.progress.late(PATIENCE);
+        }
+      }
+      in.sleep(Progress.LOOK_AGAIN);
+    }
+  }
+
+  private List<Followed> open() {
+    return services.stream().filter(service -> !service.done).toList();
+  }
+
+  private boolean isDone() {
+    List<Followed> earlier = services.stream().filter(service -> service.done).toList();
+    open().forEach(Followed::look);
+    if (open().isEmpty()) {
+      // They may have failed while others were waited for.
+      earlier.forEach(Followed::look);
+    }
+    if (in.drawsErrors()) {
+      display.show("stack " + stack + ": " + (services.size() - open().size()) + " out of " + services.size() + " services ready",
+          open().stream().limit(Progress.TaskLines.MAX).map(service -> "  " + service.name + ": " + service.shown).toList());
+    }
+    return open().isEmpty();
+  }
+
+  /** One service. Its lines go to the display of the stack. */
+  private final class Followed implements Progress.Display {
+
+    final String name;
+    final Progress progress;
+    boolean done;
+    String shown = "";
+    private final Duration grace;
+    private final Set<String> printed = new HashSet<>();
+    private long mostDone;
+    private long lastTrouble;
+    private Optional<Long> troubledSince = Optional.empty();
+
+    Followed(Service service) {
+      name = service.getSpec().getAnnotations().getName();
+      progress = new Progress(in, service, this, false);
+      // A new task may need the port or the room of one that is still stopping.
+      grace = WireTime.duration(service.getSpec().getTask().getContainer().getStopGracePeriod());
+    }
+
+    void look() {
+      done = progress.done();
+      if (progress.count() > mostDone) {
+        mostDone = progress.count();
+        troubledSince = Optional.empty();
+      }
+      if (progress.isTroubled()) {
+        // Every new task is without a node for a moment, so trouble that is long over does not count.
+        if (troubledSince.isEmpty() || in.nanos() - lastTrouble > PATIENCE.dividedBy(2).toNanos()) {
+          troubledSince = Optional.of(in.nanos());
+        }
+        lastTrouble = in.nanos();
+      }
+    }
+
+    void failIfStuck() {
+      if (progress.isTroubled() && in.nanos() - troubledSince.orElseThrow() > PATIENCE.plus(grace).toNanos()) {
+        throw progress.late(PATIENCE.plus(grace));
+      }
+    }
+
+    @Override
+    public void show(String headline, List<String> tasks) {
+      if (!headline.equals(shown) && !in.drawsErrors()) {
+        display.printLine(name + ": " + headline);
+      }
+      shown = headline;
+    }
+
+    @Override
+    public void printLine(String line) {
+      // On a terminal the panel shows that a service is being verified.
+      if (!(in.drawsErrors() && line.startsWith("verify: waiting")) && printed.add(line)) {
+        display.printLine(line.contains(name) ? line : name + ": " + line);
+      }
+    }
+  }
+}

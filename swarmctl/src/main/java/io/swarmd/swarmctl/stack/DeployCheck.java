@@ -1,0 +1,139 @@
+package io.swarmd.swarmctl.stack;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.Service;
+import io.swarmd.api.v1.TestDeploymentRequest;
+import io.swarmd.api.v1.TestDeploymentResponse;
+import io.swarmd.api.v1.TestedObject;
+import io.swarmd.compose.problem.Problem;
+import io.swarmd.compose.project.FileObject;
+import io.swarmd.compose.project.Project;
+import io.swarmd.model.files.SentName;
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.FailureReason;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.service.LeaderRelease;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Finds all that would stop a deploy halfway, before anything is made (compose files sheet, 11).
+ *
+ * @param problems gets each with its file and line
+ */
+record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<Problem> problems) {
+
+  /** Managers take 4 MiB in one request. */
+  private static final int MOST_BYTES = 3 << 20;
+  /** Words in a refusal of a service, and the attribute that they are about. The first that fits counts. */
+  private static final List<Map.Entry<String, String>> ATTRIBUTES = List.of(
+      Map.entry("expanding env", "environment"), Map.entry("expanding hostname", "hostname"),
+      Map.entry("update config", "deploy.update_config"), Map.entry("update-", "deploy.update_config"),
+      Map.entry("label ", "deploy.labels"), Map.entry("constraint", "deploy.placement"), Map.entry("port '", "ports"),
+      Map.entry("port published", "ports"), Map.entry("mount", "volumes"), Map.entry("secret references", "secrets"),
+      Map.entry("config references", "configs"), Map.entry("HealthConfig", "healthcheck"), Map.entry(" image ", "image"));
+
+  /** Checks that what the files call external is there, and that no service changes its mode. */
+  void checkStored() {
+    project.networks().forEach((key, network) -> {
+      if (network.external() && !stored.networks.containsKey(network.name())) {
+        problems.add(project.problem("is external, but there is no network " + network.name()
+            + ": create it first by swarmctl network create --driver overlay --name " + network.name(), "networks", key));
+      }
+    });
+    project.services().values().forEach(service -> service.networking().networkMode()
+        .filter(mode -> !mode.equals("none") && !stored.networks.containsKey(mode)).ifPresent(mode -> problems.add(
+            project.problem("is " + mode + ", which this cluster does not have", "services", service.name(), "network_mode"))));
+    checkExternal("secrets", project.secrets(), stored.secrets);
+    checkExternal("configs", project.configs(), stored.configs);
+    wanted.services.forEach((name, spec) -> {
+      Service service = stored.services.get(name);
+      if (service != null && service.getSpec().getModeCase() != spec.getModeCase()) {
+        refuse("cannot change its mode: remove service " + name + " first", wanted.origin(StackSpecs.SERVICE, name));
+      }
+    });
+  }
+
+  private void checkExternal(String kind, Map<String, FileObject> objects, Map<String, ?> present) {
+    objects.forEach((key, object) -> {
+      if (object.external() && !present.containsKey(object.name())) {
+        refuse("is external, but there is no such object " + object.name() + ": create it first", List.of(kind, key));
+      }
+    });
+  }
+
+  private void refuse(String text, List<String> path) {
+    problems.add(project.problem(text, path.toArray(String[]::new)));
+  }
+
+  /** All objects of the deploy. Images that are yet to be built have a name in their place. */
+  TestDeploymentRequest request() {
+    TestDeploymentRequest.Builder request = TestDeploymentRequest.newBuilder().addAllNetworks(wanted.networks.values())
+        .addAllSecrets(wanted.secrets.values()).addAllConfigs(wanted.configs.values()).addAllVolumes(wanted.volumes.values())
+        .addAllServices(wanted.services.values());
+    request.getServicesBuilderList().stream().map(spec -> spec.getTaskBuilder().getContainerBuilder())
+        .filter(container -> container.getImage().isEmpty()).forEach(container -> container.setImage(project.name() + "-built"));
+    if (request.build().getSerializedSize() > MOST_BYTES) {
+      request.getConfigsBuilderList().stream().filter(config -> config.getData().size() < SentFile.CONFIG_BOUND)
+          .filter(config -> stored.has(config.build()) || SentName.isOf(config.getAnnotations()))
+          .forEach(config -> config.setData(stored.has(config.build()) ? ByteString.EMPTY : config.getData().substring(0, 1)));
+    }
+    return request.build();
+  }
+
+  /**
+   * Has the managers try the whole deploy on a copy of their state. Returns the secrets that are known to keep their data.
+   *
+   * @param removed the services that the deploy removes first
+   */
+  Set<String> askManagers(Invocation in, List<Service> removed) {
+    wanted.services.forEach((name, spec) -> {
+      try {
+        LeaderRelease.check(in, stored.services.getOrDefault(name, Service.getDefaultInstance()), spec);
+      } catch (CommandException tooOld) {
+        refuse("is rejected: " + tooOld.getMessage(), wanted.origin(StackSpecs.SERVICE, name));
+      }
+    });
+    if (!problems.isEmpty()) {
+      return Set.of();
+    }
+    TestDeploymentResponse answer;
+    try {
+      answer = in.access().testDeployment(
+          request().toBuilder().addAllRemovedServices(removed.stream().map(StoredStack::name).toList()).build());
+    } catch (StatusRuntimeException unanswered) {
+      // Managers of the first releases, or a stack too large for a test. Each call of the deploy is checked all the same.
+      return Set.of();
+    }
+    // Managers of earlier releases neither remove services in a test nor free their ports.
+    boolean knowsPorts = answer.getFreesPorts() || stored.services.isEmpty();
+    List<TestedObject> refused = answer.getObjectsList().stream().filter(object -> !object.getRefusal().isEmpty())
+        .filter(object -> knowsPorts || !object.getRefusal().contains("is already in use"))
+        .filter(object -> answer.getFreesPorts() || removed.isEmpty() || !object.getRefusal().contains("quota")).toList();
+    refused.stream().filter(object -> refused.stream().noneMatch(cause -> follows(object, cause))).forEach(this::refuse);
+    return answer.getObjectsList().stream().filter(TestedObject::getSameData).map(TestedObject::getName)
+        .collect(Collectors.toSet());
+  }
+
+  /** Whether a service only misses an object that has a refusal of its own. */
+  private static boolean follows(TestedObject service, TestedObject cause) {
+    return service.getRefusal().startsWith("not found") && service.getRefusal().contains(cause.getKind() + " " + cause.getName());
+  }
+
+  private void refuse(TestedObject object) {
+    List<String> path = new ArrayList<>(wanted.origin(object.getKind(), object.getName()));
+    if (object.getKind().equals(StackSpecs.SERVICE) && !path.isEmpty()) {
+      Set<String> written = wanted.source(object.getName()).attributes();
+      ATTRIBUTES.stream().filter(words -> object.getRefusal().contains(words.getKey()))
+          .map(words -> List.of(words.getValue().split("\\.", -1))).filter(attribute -> written.contains(attribute.getFirst()))
+          .findFirst().ifPresent(path::addAll);
+    }
+    refuse((path.isEmpty() ? object.getKind() + " " + object.getName() + " " : "") + "is rejected: "
+        + FailureReason.of(Status.UNKNOWN.withDescription(object.getRefusal())), path);
+  }
+}

@@ -1,0 +1,113 @@
+package io.swarmd.swarmctl.stack;
+
+import io.swarmd.api.ContainerSpec;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.history.SpecDifference;
+import io.swarmd.model.scaling.Scaling;
+import io.swarmd.model.schedule.EffectiveService;
+import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.startorder.StartOrder;
+import io.swarmd.model.update.RolloutTransitions;
+import io.swarmd.model.update.SpecChange;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The lines of {@code --dry-run}: what a deploy would make, change, restart and remove. Pure.
+ *
+ * @param sameSecrets those that keep their data
+ * @param unbuilt the services whose images a deploy would build first
+ */
+record DeployPreview(StackSpecs wanted, StoredStack stored, Set<String> sameSecrets, Set<String> unbuilt) {
+
+  /** Networks, secrets, configs and cluster volumes. */
+  List<String> objects() {
+    List<String> lines = new ArrayList<>();
+    wanted.networks.keySet().stream().filter(name -> !stored.networks.containsKey(name))
+        .forEach(name -> lines.add("Would create network " + name));
+    wanted.secrets.keySet().stream().filter(this::isNewSecret)
+        .forEach(name -> lines.add("Would " + (stored.secrets.containsKey(name) ? "update" : "create") + " secret " + name));
+    wanted.configs.keySet().stream().filter(this::isNewConfig)
+        .forEach(name -> lines.add("Would " + (stored.configs.containsKey(name) ? "update" : "create") + " config " + name));
+    wanted.volumes.keySet().stream().filter(name -> !stored.volumes.contains(name))
+        .forEach(name -> lines.add("Would create volume " + name));
+    return lines;
+  }
+
+  private boolean isNewSecret(String name) {
+    return wanted.secrets.containsKey(name) && !sameSecrets.contains(name);
+  }
+
+  private boolean isNewConfig(String name) {
+    return wanted.configs.containsKey(name) && !stored.has(wanted.configs.get(name));
+  }
+
+  List<String> services() {
+    List<String> lines = new ArrayList<>();
+    Set<String> restarted = new HashSet<>();
+    wanted.services.forEach((name, spec) -> {
+      Service service = stored.services.get(name);
+      if (unbuilt.contains(name)) {
+        lines.add("Would build the image of service " + name
+            + (service == null ? "" : ", and replace its tasks if the image changes"));
+      }
+      if (service == null) {
+        lines.add("Would create service " + name);
+      } else {
+        update(service, next(spec, service), restarted).ifPresent(lines::add);
+      }
+    });
+    return lines;
+  }
+
+  /** @param restarted the services so far whose tasks are replaced; gets this one */
+  private Optional<String> update(Service service, ServiceSpec next, Set<String> restarted) {
+    String name = StoredStack.name(service);
+    String changes = SpecDifference.between(service.getSpec(), next, this::networkName).stream().map(SpecDifference::summary)
+        .collect(Collectors.joining(", "));
+    Service changed = service.toBuilder().setSpec(next).build();
+    String update = "Would update service " + name;
+    if (EffectiveService.isScheduled(changed) || EffectiveService.isStopped(next)) {
+      return changes.isEmpty() ? Optional.empty() : Optional.of(update + ": " + changes);
+    }
+    if (ServiceMode.of(service).job()) {
+      return Optional.of(changes.isEmpty() ? "Would run job " + name + " again" : update + " and run it again: " + changes);
+    }
+    if (!changes.isEmpty() && SpecChange.replacesTasks(service, changed)) {
+      restarted.add(name);
+      return Optional.of(update + " and replace its tasks: " + changes);
+    }
+    Optional<String> followed = StartOrder.of(next.getAnnotations()).stream().filter(StartOrder.Dependency::restart)
+        .map(other -> other.name(next.getAnnotations())).filter(restarted::contains).findFirst();
+    if (followed.isPresent()) {
+      restarted.add(name);
+      return Optional.of("Would restart service " + name + " after " + followed.get() + (changes.isEmpty() ? "" : ": " + changes));
+    }
+    return changes.isEmpty() ? Optional.empty() : Optional.of(update + ": " + changes);
+  }
+
+  /** The spec that managers would store. New data gives a secret or config a new id. */
+  private ServiceSpec next(ServiceSpec named, Service service) {
+    ServiceSpec.Builder spec = RolloutTransitions.stored(StoredStack.kept(stored.withIds(named), service.getSpec())).toBuilder();
+    ContainerSpec.Builder container = spec.getTaskBuilder().getContainerBuilder();
+    container.getSecretsBuilderList().stream().filter(secret -> isNewSecret(secret.getSecretName()))
+        .forEach(secret -> secret.setSecretId("new"));
+    container.getConfigsBuilderList().stream().filter(config -> isNewConfig(config.getConfigName()))
+        .forEach(config -> config.setConfigId("new"));
+    if (Scaling.isSet(spec.getAnnotations()) && service.hasScaling()) {
+      spec.setReplicated(service.getSpec().getReplicated());
+    }
+    return spec.build();
+  }
+
+  private String networkName(String id) {
+    return stored.networks.entrySet().stream().filter(network -> network.getValue().equals(id)).map(Map.Entry::getKey)
+        .findFirst().orElse(id);
+  }
+}

@@ -1,0 +1,333 @@
+package io.swarmd.swarmctl.stack;
+
+import io.swarmd.api.Annotations;
+import io.swarmd.api.ConfigSpec;
+import io.swarmd.api.ContainerSpec;
+import io.swarmd.api.FileTarget;
+import io.swarmd.api.Mount;
+import io.swarmd.api.SecretSpec;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.PackedFile;
+import io.swarmd.compose.problem.Problem;
+import io.swarmd.compose.project.Project;
+import io.swarmd.compose.project.Storage;
+import io.swarmd.model.container.ContainerSetting;
+import io.swarmd.model.digest.Sha256;
+import io.swarmd.model.files.PackedFiles;
+import io.swarmd.model.files.SentName;
+import io.swarmd.model.service.Stack;
+import io.swarmd.model.text.CommaSeparated;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Turns the bind mounts below the project's folder into what other nodes can have (compose files sheet, 10). No rule can tell
+ * settings from data, so a wrong guess must lose nothing: only what no task writes is sent again by each deploy. A bind that
+ * stays in a spec is used in place.
+ */
+final class ProjectBinds {
+
+  private static final int MOST_BYTES = 8 << 20;
+
+  /** To show to the user. */
+  final List<Problem> warnings = new ArrayList<>();
+  /** The configs and secrets that have filled a volume, and stay as they are; with the warning for a folder that has changed. */
+  final Map<String, Problem> usedUp = new LinkedHashMap<>();
+
+  private final Project project;
+  private final StackSpecs wanted;
+  private final StoredStack stored;
+  private final Predicate<Path> mayUseInPlace;
+  private final boolean sendsAll;
+  private final List<Problem> problems;
+  private final Set<Path> secretFiles;
+  private final List<Bind> binds = new ArrayList<>();
+  private final Map<String, SentFile> sent = new HashMap<>();
+
+  /** One mount of one service. */
+  private record Bind(String service, Mount mount, List<String> origin) {
+
+    Path source() {
+      return Path.of(mount.getSource());
+    }
+  }
+
+  /**
+   * @param mayUseInPlace whether tasks can mount a path of this machine: it is a node, and the user has the right
+   * @param sendsAll also what services have mounted from their nodes until now
+   */
+  ProjectBinds(Project project, StackSpecs wanted, StoredStack stored, Predicate<Path> mayUseInPlace, boolean sendsAll,
+      List<Problem> problems) {
+    this.project = project;
+    this.wanted = wanted;
+    this.stored = stored;
+    this.mayUseInPlace = mayUseInPlace;
+    this.sendsAll = sendsAll;
+    this.problems = problems;
+    this.secretFiles = project.secrets().values().stream().flatMap(secret -> secret.file().stream()).collect(Collectors.toSet());
+  }
+
+  /** Changes the wanted services, and adds the configs and secrets that they need. */
+  void translate() {
+    // All paths are below the root folder, and those are meant to be the nodes'.
+    if (project.directory().getNameCount() == 0) {
+      return;
+    }
+    wanted.services.forEach((name, spec) -> spec.getTask().getContainer().getMountsList().stream()
+        .filter(mount -> mount.getType() == Mount.Type.BIND && !mount.getSource().contains("{{")
+            && Path.of(mount.getSource()).startsWith(project.directory()))
+        .forEach(mount -> binds.add(new Bind(name, mount, origin(name, mount)))));
+    binds.forEach(this::translate);
+  }
+
+  private List<String> origin(String name, Mount mount) {
+    String key = wanted.source(name).name();
+    int at = wanted.source(name).storage().volumes().stream().map(Storage.Mount::target).toList().indexOf(mount.getTarget());
+    return at < 0 ? List.of("services", key, "volumes_from") : List.of("services", key, "volumes", Integer.toString(at));
+  }
+
+  private void translate(Bind bind) {
+    Optional<Path> written = written(bind.source());
+    if (written.isPresent()) {
+      translateData(bind, written.get());
+      return;
+    }
+    Optional<Path> onNodes = storedSource(bind.source(), storedMounts(bind.service()).filter(Mount::getReadonly));
+    if (onNodes.isPresent() && !sendsAll) {
+      keep(bind, onNodes.get());
+      warnings.add(problem(bind, "mounts " + onNodes.get() + " of the node that runs the task, as it did until now: "
+          + "deploy with --send-files to send it with the stack"));
+      return;
+    }
+    boolean inPlace = mayUseInPlace.test(bind.source());
+    boolean hasData = binds.stream().anyMatch(other -> !other.mount().getReadonly() && other.source().startsWith(bind.source()));
+    if (inPlace && (hasData || Files.notExists(bind.source()))) {
+      return;
+    }
+    if (Files.notExists(bind.source())) {
+      problems.add(problem(bind, "mounts " + shown(bind.source()) + ", which is not there: make it, or remove the mount"));
+      return;
+    }
+    send(bind, inPlace);
+  }
+
+  /** The outermost path that some service writes, if this one is in it. Then all who mount it must see the same files. */
+  private Optional<Path> written(Path source) {
+    return binds.stream().filter(other -> !other.mount().getReadonly()).map(Bind::source).filter(source::startsWith)
+        .min(Comparator.comparing(Path::getNameCount));
+  }
+
+  /** Data stays where it is, whether the next deploy is typed on a node or elsewhere. */
+  private void translateData(Bind bind, Path written) {
+    if (allStoredMounts().anyMatch(mount -> mount.getType() == Mount.Type.VOLUME && mount.getSource().equals(volume(written)))) {
+      mountVolume(bind, written, true);
+    } else if (!mayUseInPlace.test(bind.source())) {
+      Optional<Path> onNodes = storedSource(written, allStoredMounts());
+      if (onNodes.isPresent()) {
+        keep(bind, onNodes.get().resolve(written.relativize(bind.source())));
+      } else if (Files.isDirectory(written) || Files.notExists(written)) {
+        mountVolume(bind, written, false);
+      } else {
+        warnIf(!bind.mount().getReadonly(), bind, "sends the file " + shown(written) + " with the stack, so tasks cannot write "
+            + "it: add :ro, or mount a volume");
+        send(bind, false);
+      }
+    }
+  }
+
+  private Stream<Mount> storedMounts(String service) {
+    return Stream.ofNullable(stored.services.get(service))
+        .flatMap(found -> found.getSpec().getTask().getContainer().getMountsList().stream());
+  }
+
+  private Stream<Mount> allStoredMounts() {
+    return stored.services.keySet().stream().flatMap(this::storedMounts);
+  }
+
+  /** Where running services have a path of the project. The project may have been in another folder at the last deploy. */
+  private Optional<Path> storedSource(Path source, Stream<Mount> mounts) {
+    Set<String> targets = binds.stream().filter(bind -> bind.source().equals(source)).map(bind -> bind.mount().getTarget())
+        .collect(Collectors.toSet());
+    Path relative = project.directory().relativize(source);
+    return mounts.filter(mount -> mount.getType() == Mount.Type.BIND)
+        .filter(mount -> mount.getSource().equals(source.toString()) || targets.contains(mount.getTarget())
+            && (source.equals(project.directory()) || Path.of(mount.getSource()).endsWith(relative)))
+        .map(mount -> Path.of(mount.getSource())).findFirst().map(found -> mayUseInPlace.test(source) ? source : found);
+  }
+
+  private void keep(Bind bind, Path source) {
+    change(bind, spec -> spec.getTaskBuilder().getContainerBuilder().getMountsBuilder(index(bind, spec))
+        .setSource(source.toString()));
+  }
+
+  private void send(Bind bind, boolean mayStay) {
+    String name = SentName.of(project.name(), relative(bind.source()), false);
+    try {
+      SentFile file = read(name, bind, bind.source(), false);
+      change(bind, spec -> {
+        spec.getTaskBuilder().getContainerBuilder().removeMounts(index(bind, spec));
+        dropBindLabels(spec, bind.mount().getTarget());
+        refer(spec, name, file.isPrivate(), file.isPacked() ? Optional.empty() : Optional.of(file.file()), bind);
+      });
+    } catch (SentFile.UnsendableException unsent) {
+      if (mayStay && unsent.isData) {
+        warnings.add(problem(bind, "mounts " + shown(bind.source()) + " of this node, and does not send it: it "
+            + unsent.getMessage()));
+      } else {
+        refuse(bind, bind.source(), unsent);
+      }
+    }
+  }
+
+  private void refuse(Bind bind, Path source, SentFile.UnsendableException unsent) {
+    problems.add(problem(bind, "cannot send " + shown(source) + " with the stack: it " + unsent.getMessage()
+        + (unsent.isData ? "; put it into the image, or mount a volume" : "; put a copy in its place")));
+  }
+
+  /** Reads each path once, and adds its config or secret to the stack. */
+  private SentFile read(String name, Bind bind, Path source, boolean fillsVolume) throws SentFile.UnsendableException {
+    if (!sent.containsKey(name)) {
+      SentFile file = SentFile.read(source, fillsVolume, secretFiles);
+      if (file.data().size() + sent.values().stream().mapToLong(other -> other.data().size()).sum() > MOST_BYTES) {
+        throw new SentFile.UnsendableException("would bring the files of the stack over " + (MOST_BYTES >> 20) + " MiB", true);
+      }
+      sent.put(name, file);
+      Annotations annotations = wanted.annotations(name, Map.of());
+      if (file.isPrivate()) {
+        wanted.add(SecretSpec.newBuilder().setAnnotations(annotations).setData(file.data()).build(), bind.origin());
+      } else {
+        wanted.add(ConfigSpec.newBuilder().setAnnotations(annotations).setData(file.data()).build(), bind.origin());
+      }
+    }
+    return sent.get(name);
+  }
+
+  /** @param plain the file, unless it is packed */
+  private static void refer(ServiceSpec.Builder spec, String name, boolean isSecret, Optional<PackedFile> plain, Bind bind) {
+    PackedFile file = plain.orElse(PackedFile.newBuilder().setMode(0400).build());
+    FileTarget target = FileTarget.newBuilder().setName(bind.mount().getTarget()).setMode(file.getMode() & 0777)
+        .setUid(Integer.toUnsignedString(file.getUid())).setGid(Integer.toUnsignedString(file.getGid())).build();
+    if (isSecret) {
+      spec.getTaskBuilder().getContainerBuilder().addSecretsBuilder().setSecretName(name).setFile(target);
+    } else {
+      spec.getTaskBuilder().getContainerBuilder().addConfigsBuilder().setConfigName(name).setFile(target);
+    }
+    if (plain.isEmpty()) {
+      spec.getAnnotationsBuilder().putLabels(PackedFiles.LABEL, CommaSeparated.text(
+          Stream.concat(PackedFiles.targets(spec.getAnnotations()).stream(), Stream.of(target.getName())).toList()));
+    }
+  }
+
+  private String volume(Path folder) {
+    String path = relative(folder);
+    String plain = path.replaceAll("[^a-zA-Z0-9_.-]", "-");
+    String name = project.name() + "_" + plain;
+    // Two folders, or a folder and a volume of the files, must never get one name. Only what is always so may decide that.
+    return name + (plain.isEmpty() ? "" : "-") + Sha256.hex(path).substring(0, 6);
+  }
+
+  /** @param exists whether services have the volume already */
+  private void mountVolume(Bind bind, Path folder, boolean exists) {
+    Mount.Builder mount = Mount.newBuilder().setType(Mount.Type.VOLUME).setSource(volume(folder))
+        .setTarget(bind.mount().getTarget()).setReadonly(bind.mount().getReadonly());
+    // A bind hides what the image has there.
+    mount.getVolumeOptionsBuilder().setNocopy(true).putLabels(Stack.LABEL, project.name())
+        .setSubpath(folder.relativize(bind.source()).toString());
+    change(bind, spec -> {
+      spec.getTaskBuilder().getContainerBuilder().setMounts(index(bind, spec), mount);
+      dropBindLabels(spec, mount.getTarget());
+    });
+    String name = SentName.of(project.name(), relative(folder), true);
+    if (exists) {
+      keepFirstContent(bind, folder, name);
+      return;
+    }
+    boolean isThere = Files.exists(folder);
+    warnIf(!bind.mount().getReadonly(), bind, "can be written, so it becomes the volume " + volume(folder)
+        + (isThere ? ", which is filled from " + shown(folder) + " once: add :ro to send each change" : ""));
+    try {
+      if (isThere) {
+        boolean isSecret = read(name, bind, folder, true).isPrivate();
+        change(bind, spec -> refer(spec, name, isSecret, Optional.empty(), bind));
+      }
+    } catch (SentFile.UnsendableException unsent) {
+      refuse(bind, folder, unsent);
+    }
+  }
+
+  /** A change of the folder must not restart the services, as it would not reach them. */
+  private void keepFirstContent(Bind bind, Path folder, String name) {
+    List<ContainerSpec> users = stored.services.values().stream().map(user -> user.getSpec().getTask().getContainer()).toList();
+    boolean isSecret = users.stream().flatMap(user -> user.getSecretsList().stream())
+        .anyMatch(secret -> secret.getSecretName().equals(name));
+    boolean isConfig = users.stream().flatMap(user -> user.getConfigsList().stream())
+        .anyMatch(config -> config.getConfigName().equals(name));
+    if (isSecret || isConfig) {
+      change(bind, spec -> refer(spec, name, isSecret, Optional.empty(), bind));
+    }
+    if (Files.notExists(folder) || usedUp.containsKey(name)) {
+      return;
+    }
+    Problem changed = problem(bind, "is the volume " + volume(folder) + ", which does not get the changes of " + shown(folder)
+        + ": add :ro to send them, if no task writes there");
+    try {
+      read(name, bind, folder, true);
+      usedUp.put(name, changed);
+    } catch (SentFile.UnsendableException grown) {
+      warnings.add(changed);
+    }
+  }
+
+  /** These labels are about binds, and would keep tasks off stock Engines, or be forbidden to a team. */
+  private static void dropBindLabels(ServiceSpec.Builder spec, String target) {
+    for (String label : List.of(ContainerSetting.SELINUX.label(), ContainerSetting.CREATE_HOST_PATH.label())) {
+      String rest = Stream.of(spec.getAnnotations().getLabelsOrDefault(label, "").split(",", -1))
+          .filter(choice -> !choice.equals(target) && !choice.startsWith(target + ":")).collect(Collectors.joining(","));
+      if (rest.isEmpty()) {
+        spec.getAnnotationsBuilder().removeLabels(label);
+      } else {
+        spec.getAnnotationsBuilder().putLabels(label, rest);
+      }
+    }
+  }
+
+  private void change(Bind bind, Consumer<ServiceSpec.Builder> change) {
+    ServiceSpec.Builder spec = wanted.services.get(bind.service()).toBuilder();
+    change.accept(spec);
+    wanted.services.put(bind.service(), spec.build());
+  }
+
+  private static int index(Bind bind, ServiceSpec.Builder spec) {
+    return spec.getTask().getContainer().getMountsList().indexOf(bind.mount());
+  }
+
+  private String relative(Path source) {
+    return project.directory().relativize(source).toString();
+  }
+
+  private String shown(Path source) {
+    return "./" + relative(source);
+  }
+
+  private void warnIf(boolean applies, Bind bind, String text) {
+    if (applies) {
+      warnings.add(problem(bind, text));
+    }
+  }
+
+  private Problem problem(Bind bind, String text) {
+    return project.problem(text, bind.origin().toArray(String[]::new));
+  }
+}

@@ -1,0 +1,145 @@
+package io.swarmd.swarmctl.stack;
+
+import com.google.protobuf.ByteString;
+import io.swarmd.api.v1.PackedFile;
+import io.swarmd.api.v1.PackedFolder;
+import io.swarmd.model.files.PackedFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * A file or folder of this machine as the data of a config or secret (compose files sheet, 10).
+ *
+ * @param file what was read
+ * @param isPrivate whether it must be a secret, because everybody who sees a config can read it
+ * @param isPacked whether a node has to unpack the data
+ */
+record SentFile(PackedFile file, ByteString data, boolean isPrivate, boolean isPacked) {
+
+  /** Managers take less than this. */
+  static final int CONFIG_BOUND = 1000 << 10;
+  static final int SECRET_BOUND = 500 << 10;
+
+  /** The message continues "it ...". */
+  static final class UnsendableException extends Exception {
+
+    private static final long serialVersionUID = 1;
+
+    /** Whether it looks like data that a program keeps there, and not like a mistake. */
+    final boolean isData;
+
+    UnsendableException(String reason, boolean isData) {
+      super(reason);
+      this.isData = isData;
+    }
+  }
+
+  /**
+   * Reads a file or a folder.
+   *
+   * @param keepsOwners for files that tasks write. Otherwise what all may read belongs to root, so that it is the same from
+   *     every machine
+   * @param secrets files that are private whatever their modes are
+   */
+  static SentFile read(Path source, boolean keepsOwners, Set<Path> secrets) throws UnsendableException {
+    Reader reader;
+    PackedFile file;
+    try {
+      reader = new Reader(source.toRealPath(), keepsOwners);
+      file = reader.read(reader.root, 0).build();
+    } catch (IOException unreadable) {
+      throw new UnsendableException("cannot be read (" + unreadable.getMessage() + ")", true);
+    }
+    boolean isPrivate = reader.isPrivate || secrets.stream().anyMatch(secret -> secret.startsWith(source));
+    int bound = isPrivate ? SECRET_BOUND : CONFIG_BOUND;
+    // Stock Engines take a plain file, too.
+    boolean isPlain = !file.getContent().isEmpty() && file.getContent().size() < bound;
+    ByteString data = isPlain ? file.getContent() : PackedFiles.pack(file);
+    if (data.size() >= bound) {
+      throw new UnsendableException("has " + (data.size() >> 10) + " KiB packed, and the limit is " + (bound >> 10) + " KiB"
+          + (isPrivate ? " as not all of it is for everybody to read" : ""), true);
+    }
+    if (!reader.linksOut.isEmpty()) {
+      throw new UnsendableException("has the link " + reader.linksOut.getFirst() + ", which leads out of it", false);
+    }
+    return new SentFile(file, data, isPrivate, !isPlain);
+  }
+
+  /** Stops at the limits, so that a folder of any size is judged quickly. */
+  private static final class Reader {
+
+    private static final int OTHERS_READ = 04;
+    private static final int OTHERS_LIST = 05;
+
+    final Path root;
+    final List<Path> linksOut = new ArrayList<>();
+    boolean isPrivate;
+    private final boolean keepsOwners;
+    private int files;
+    private long bytes;
+
+    Reader(Path root, boolean keepsOwners) {
+      this.root = root;
+      this.keepsOwners = keepsOwners;
+    }
+
+    PackedFile.Builder read(Path path, int depth) throws IOException, UnsendableException {
+      if (++files > PackedFiles.MOST_FILES || depth > PackedFiles.DEEPEST) {
+        throw new UnsendableException(
+            "has more than " + PackedFiles.MOST_FILES + " files, or " + PackedFiles.DEEPEST + " levels of folders", true);
+      }
+      PackedFile.Builder file = PackedFile.newBuilder();
+      PosixFileAttributes found = Files.readAttributes(path, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+      if (found.isSymbolicLink()) {
+        Path link = Files.readSymbolicLink(path);
+        if (link.isAbsolute() || root.relativize(path).resolveSibling(link).normalize().startsWith("..")) {
+          linksOut.add(root.relativize(path));
+        }
+        return file.setLink(PackedFiles.escaped(link));
+      }
+      if (found.isDirectory()) {
+        file.setFolder(folder(path, depth));
+      } else if (!found.isRegularFile()) {
+        throw new UnsendableException((depth == 0 ? "is" : "has " + root.relativize(path) + ", which is")
+            + " a socket, pipe or device", true);
+      } else {
+        bytes += found.size();
+        if (bytes > PackedFiles.MOST_BYTES) {
+          throw new UnsendableException("has more than " + (PackedFiles.MOST_BYTES >> 20) + " MiB", true);
+        }
+        file.setContent(ByteString.copyFrom(Files.readAllBytes(path)));
+      }
+      return withOwner(file, path);
+    }
+
+    private PackedFolder folder(Path path, int depth) throws IOException, UnsendableException {
+      PackedFolder.Builder folder = PackedFolder.newBuilder();
+      try (Stream<Path> listed = Files.list(path)) {
+        for (Path inner : listed.limit(PackedFiles.MOST_FILES).sorted().toList()) {
+          folder.addFiles(read(inner, depth + 1).setName(PackedFiles.escaped(inner.getFileName())));
+        }
+      }
+      return folder.build();
+    }
+
+    private PackedFile.Builder withOwner(PackedFile.Builder file, Path path) throws IOException {
+      Map<String, Object> unix = Files.readAttributes(path, "unix:mode,uid,gid", LinkOption.NOFOLLOW_LINKS);
+      int mode = (Integer) unix.get("mode") & PackedFiles.MODE_BITS;
+      int forAll = file.hasFolder() ? OTHERS_LIST : OTHERS_READ;
+      boolean isForAll = (mode & forAll) == forAll;
+      isPrivate |= !isForAll;
+      // Only its owner or group may run a script of mode 744 or 754.
+      boolean needsOwner = keepsOwners || !isForAll || (mode & 0110) != 0 && (mode & 01) == 0;
+      return needsOwner ? file.setMode(mode).setUid((Integer) unix.get("uid")).setGid((Integer) unix.get("gid"))
+          : file.setMode(mode);
+    }
+  }
+}

@@ -1,0 +1,226 @@
+package io.swarmd.swarmctl.stack;
+
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.Config;
+import io.swarmd.api.ConfigSpec;
+import io.swarmd.api.CreateConfigRequest;
+import io.swarmd.api.CreateNetworkRequest;
+import io.swarmd.api.CreateSecretRequest;
+import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.CreateServiceResponse;
+import io.swarmd.api.CreateVolumeRequest;
+import io.swarmd.api.GetServiceRequest;
+import io.swarmd.api.RemoveConfigRequest;
+import io.swarmd.api.RemoveSecretRequest;
+import io.swarmd.api.RemoveServiceRequest;
+import io.swarmd.api.Secret;
+import io.swarmd.api.SecretSpec;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.UpdateConfigRequest;
+import io.swarmd.api.UpdateSecretRequest;
+import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.UpdateServiceResponse;
+import io.swarmd.api.v1.CountSource;
+import io.swarmd.model.files.SentName;
+import io.swarmd.model.label.Label.Target;
+import io.swarmd.model.label.LabelWarnings;
+import io.swarmd.model.scaling.Scaling;
+import io.swarmd.model.schedule.ExecJob;
+import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.service.AdviceRule;
+import io.swarmd.swarmctl.command.FailureReason;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.registry.DockerLogins;
+import io.swarmd.swarmctl.registry.Registry;
+import io.swarmd.swarmctl.service.ServiceCommands.ManagerWarnings;
+import io.swarmd.swarmctl.service.VersionCommands;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Makes the calls of a deploy, and prints a line for each. */
+record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
+
+  /** Managers write to services all the time, but never so often that this many updates in a row fail. */
+  private static final int TRIES = 20;
+  private static final Duration PAUSE = Duration.ofMillis(250);
+
+  private void say(String what) {
+    in.out().println(what);
+    in.out().flush();
+  }
+
+  void remove(Service service) {
+    say("Removing service " + StoredStack.name(service));
+    in.control().removeService(RemoveServiceRequest.newBuilder().setServiceId(service.getId()).build());
+    stored.services.remove(StoredStack.name(service));
+  }
+
+  /** Stores all but the services. Existing networks and cluster volumes never change. */
+  void putObjects() {
+    wanted.networks.forEach((name, spec) -> {
+      if (!stored.networks.containsKey(name)) {
+        say("Creating network " + name);
+        in.warn(LabelWarnings.of(Target.NETWORK, spec.getAnnotations().getLabelsMap()));
+        stored.networks.put(name,
+            in.control().createNetwork(CreateNetworkRequest.newBuilder().setSpec(spec).build()).getNetwork().getId());
+      }
+    });
+    wanted.secrets.forEach((name, spec) -> stored.secrets.put(name, put(name, spec)));
+    wanted.configs.forEach((name, spec) -> stored.configs.put(name, put(name, spec)));
+    wanted.volumes.forEach((name, spec) -> {
+      if (!stored.volumes.contains(name)) {
+        say("Creating volume " + name);
+        in.warn(LabelWarnings.of(Target.VOLUME, spec.getAnnotations().getLabelsMap()));
+        in.control().createVolume(CreateVolumeRequest.newBuilder().setSpec(spec).build());
+      }
+    });
+  }
+
+  private Secret put(String name, SecretSpec spec) {
+    in.warn(LabelWarnings.of(Target.SECRET, spec.getAnnotations().getLabelsMap()));
+    Secret secret = stored.secrets.get(name);
+    if (secret == null) {
+      say("Creating secret " + name);
+      return in.control().createSecret(CreateSecretRequest.newBuilder().setSpec(spec).build()).getSecret();
+    }
+    return in.control().updateSecret(UpdateSecretRequest.newBuilder().setSecretId(secret.getId())
+        .setSecretVersion(secret.getMeta().getVersion()).setSpec(spec).build()).getSecret();
+  }
+
+  private Config put(String name, ConfigSpec spec) {
+    in.warn(LabelWarnings.of(Target.CONFIG, spec.getAnnotations().getLabelsMap()));
+    Config config = stored.configs.get(name);
+    if (config == null) {
+      say("Creating config " + name);
+      return in.control().createConfig(CreateConfigRequest.newBuilder().setSpec(spec).build()).getConfig();
+    }
+    return in.control().updateConfig(UpdateConfigRequest.newBuilder().setConfigId(config.getId())
+        .setConfigVersion(config.getMeta().getVersion()).setSpec(spec).build()).getConfig();
+  }
+
+  /** Stores the services in their order, and returns them as they are stored. */
+  List<Service> putServices() {
+    List<Service> deployed = wanted.services.values().stream().map(stored::withIds).map(this::put).toList();
+    deployed.forEach(service -> stored.services.put(StoredStack.name(service), service));
+    deployed.stream().filter(service -> isAdvisedLast(service.getSpec()))
+        .forEach(service -> in.warn(ManagerWarnings.ask(in, service)));
+    return deployed;
+  }
+
+  /** The advice on labels of other programs depends on whether such a program runs, and it may be a later service. */
+  private static boolean isAdvisedLast(ServiceSpec spec) {
+    return ExecJob.isEnabled(spec) || Schedule.isOfHelper(spec.getAnnotations()) || Scaling.isSet(spec.getAnnotations());
+  }
+
+  private Service put(ServiceSpec spec) {
+    String name = spec.getAnnotations().getName();
+    Service service = stored.services.get(name);
+    if (service == null) {
+      say("Creating service " + name);
+      CreateServiceResponse created = withFreePorts(() -> in.control().createService(CreateServiceRequest.newBuilder()
+          .setSpec(withLogin(spec)).setCountSource(countSource(spec)).setCheckCluster(!isAdvisedLast(spec)).build()));
+      ManagerWarnings.print(in, created.getCountWarning());
+      in.warn(created.hasAdvice() ? created.getAdvice().getWarningsList() : ofOlderLeader(created.getService()));
+      return created.getService();
+    }
+    say("Updating service " + name + " (id: " + service.getId() + ")");
+    UpdateServiceResponse updated = withFreePorts(() -> update(service, spec));
+    ManagerWarnings.print(in, updated.getCountWarning());
+    in.warn(updated.hasAdvice() ? updated.getAdvice().getWarningsList() : ofOlderLeader(updated.getService()));
+    return updated.getService();
+  }
+
+  /** The files say all of the spec, so a schedule, the scaler or an update that wrote meanwhile is no reason to stop halfway. */
+  private UpdateServiceResponse update(Service seen, ServiceSpec spec) {
+    Service service = seen;
+    for (int tries = 1;; tries++) {
+      try {
+        return in.control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
+            .setServiceVersion(service.getMeta().getVersion()).setSpec(withLogin(StoredStack.kept(spec, service.getSpec())))
+            .setCountSource(countSource(spec)).setCheckCluster(!isAdvisedLast(spec)).build());
+      } catch (StatusRuntimeException refused) {
+        if (tries == TRIES || !says(refused, "update out of sequence")) {
+          throw refused;
+        }
+        service = in.control().getService(GetServiceRequest.newBuilder().setServiceId(seen.getId()).build()).getService();
+      }
+    }
+  }
+
+  /** A port that an earlier service of this deploy gave up is free a moment later. */
+  private <R> R withFreePorts(Supplier<R> call) {
+    for (int tries = 1;; tries++) {
+      try {
+        return call.get();
+      } catch (StatusRuntimeException refused) {
+        if (tries == TRIES || !says(refused, "is already in use")) {
+          throw refused;
+        }
+        in.sleep(PAUSE);
+      }
+    }
+  }
+
+  private static boolean says(StatusRuntimeException refused, String words) {
+    return String.valueOf(refused.getStatus().getDescription()).contains(words);
+  }
+
+  private List<String> ofOlderLeader(Service service) {
+    return AdviceRule.withOlderLeader(service.getSpec(),
+        () -> isAdvisedLast(service.getSpec()) ? List.of() : ManagerWarnings.ask(in, service));
+  }
+
+  private CountSource countSource(ServiceSpec spec) {
+    if (!Scaling.isSet(spec.getAnnotations())) {
+      return CountSource.COUNT_BY_HAND;
+    }
+    return wanted.source(spec.getAnnotations().getName()).deploy().replicas().isPresent() ? CountSource.COUNT_OF_FILE
+        : CountSource.COUNT_NOT_GIVEN;
+  }
+
+  private ServiceSpec withLogin(ServiceSpec spec) {
+    if (!in.on(StackCommands.LOGIN.name())) {
+      return spec;
+    }
+    ServiceSpec.Builder with = spec.toBuilder();
+    DockerLogins.of(in::variable).find(Registry.of(spec.getTask().getContainer().getImage())).ifPresent(login ->
+        with.getTaskBuilder().getContainerBuilder().getPullOptionsBuilder().setRegistryAuth(login));
+    return with.build();
+  }
+
+  /** Removes the configs and secrets of mounts that no service has any more, in no version that a rollback can reach. */
+  void removeUnusedFiles() {
+    Map<String, Secret> secrets = new TreeMap<>(stored.secrets);
+    Map<String, Config> configs = new TreeMap<>(stored.configs);
+    secrets.values().removeIf(secret -> !SentName.isOf(secret.getSpec().getAnnotations()));
+    configs.values().removeIf(config -> !SentName.isOf(config.getSpec().getAnnotations()));
+    Consumer<ServiceSpec> spare = spec -> {
+      spec.getTask().getContainer().getSecretsList().forEach(secret -> secrets.remove(secret.getSecretName()));
+      spec.getTask().getContainer().getConfigsList().forEach(config -> configs.remove(config.getConfigName()));
+    };
+    stored.services.values().forEach(service -> List.of(service.getSpec(), service.getPreviousSpec()).forEach(spare));
+    try {
+      for (Service service : stored.services.values()) {
+        if (!secrets.isEmpty() || !configs.isEmpty()) {
+          VersionCommands.versions(in, service).forEach(version -> spare.accept(version.getSpec()));
+        }
+      }
+      secrets.forEach((name, secret) -> {
+        say("Removing secret " + name);
+        in.control().removeSecret(RemoveSecretRequest.newBuilder().setSecretId(secret.getId()).build());
+      });
+      configs.forEach((name, config) -> {
+        say("Removing config " + name);
+        in.control().removeConfig(RemoveConfigRequest.newBuilder().setConfigId(config.getId()).build());
+      });
+    } catch (StatusRuntimeException refused) {
+      // The stack is deployed, and the next deploy tries again.
+      in.warn(List.of("files that the stack no longer mounts stay: " + FailureReason.of(refused.getStatus())));
+    }
+  }
+}
