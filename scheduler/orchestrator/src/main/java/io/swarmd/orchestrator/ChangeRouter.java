@@ -126,6 +126,7 @@ final class ChangeRouter {
     if (specChanged && mode.job()) {
       // A new iteration: every slot has all its attempts again.
       state.histories().forget(id);
+      state.tallies().remove(id);
     }
     if (specChanged) {
       work().wantService(id);

@@ -1,10 +1,12 @@
 package io.swarmd.orchestrator;
 
 import io.swarmd.api.Node;
+import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.constraint.ServiceConstraints;
+import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
@@ -31,6 +33,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Runs jobs until they are complete (orchestration sheet, section 7). When a task of a replicated job ends, only the slots that
@@ -97,7 +100,20 @@ final class JobReconciler {
   }
 
   private JobSlotPlan plan(Service job, Collection<Task> tasks, StoreView view) {
-    return JobSlotPlan.of(tasks, Iteration.of(job), task -> Slots.lostItsNode(task, view), this::waiting);
+    JobSlotPlan plan = JobSlotPlan.of(tasks, Iteration.of(job), task -> Slots.lostItsNode(task, view), this::waiting);
+    return !retriesNothing(job) ? plan : new JobSlotPlan(plan.remove(),
+        Stream.of(plan.shutDown(), plan.restart(), waitingRetries(job, tasks)).flatMap(List::stream).distinct().toList(),
+        List.of());
+  }
+
+  /** A run by a schedule loses its restart policy when the service is updated, while its tasks still have theirs. */
+  private static boolean retriesNothing(Service job) {
+    return job.getScheduledRuns().hasRun() && RestartRule.of(job.getSpec().getTask()).condition() == RestartCondition.NONE;
+  }
+
+  private static List<Task> waitingRetries(Service job, Collection<Task> tasks) {
+    List<Task> attempts = tasks.stream().filter(Iteration.of(job)::counts).toList();
+    return attempts.size() < 2 ? List.of() : attempts.stream().filter(task -> task.getDesiredState() == TaskState.READY).toList();
   }
 
   /** Checks one slot of a job and proposes at most one unit. */
@@ -120,7 +136,11 @@ final class JobReconciler {
         task -> mayRestart(job, task), this::waiting);
     List<Unit.Write> writes = removal(job, plan.remove());
     writes.addAll(Writes.desire(plan.shutDown(), TaskState.SHUTDOWN));
-    if (plan.create()) {
+    if (retriesNothing(job) && !plan.create()) {
+      writes.addAll(Writes.desire(plan(job, tasks, view).shutDown().stream()
+          .filter(task -> !plan.shutDown().contains(task) && !plan.remove().contains(task)).toList(), TaskState.SHUTDOWN));
+      launch(job, slot, writes, List.of(), view, now);
+    } else if (plan.create()) {
       refill(job, slot, tasks, writes, view, now);
     } else {
       launch(job, slot, writes, plan.restart(), view, now);
@@ -172,7 +192,7 @@ final class JobReconciler {
   }
 
   private boolean mayRestart(Service job, Task task) {
-    return state.histories().of(Slot.of(task, ServiceMode.of(job))).allowsRestartOf(task);
+    return !retriesNothing(job) && state.histories().of(Slot.of(task, ServiceMode.of(job))).allowsRestartOf(task);
   }
 
   private boolean waiting(Task task) {

@@ -55,9 +55,17 @@ public final class LabelWarnings {
   private static String suggestion(Target target, String name, Comparator<Label> order) {
     List<Label> settable = KnownLabels.all().stream().filter(Label::isSetByUsers).sorted(order).toList();
     List<String> words = settable.stream().map(label -> label.name().substring(Label.PREFIX.length())).toList();
-    return ClosestWord.to(quoted(name).substring(Label.PREFIX.length()), words).map(word -> settable.get(words.indexOf(word)))
+    String typed = quoted(name).substring(Label.PREFIX.length());
+    return ClosestWord.to(typed, words).or(() -> words.stream().filter(word -> isLongerFor(typed, word)).findFirst())
+        .map(word -> settable.get(words.indexOf(word)))
         .map(meant -> ": did you mean " + meant.name() + (meant.target() == target ? "" : ", on " + place(meant)) + "?")
         .orElse("");
+  }
+
+  /** Such as {@code schedule.timezone} for {@code schedule.zone}. */
+  private static boolean isLongerFor(String typed, String word) {
+    int last = word.lastIndexOf('.') + 1;
+    return last > 0 && typed.startsWith(word.substring(0, last)) && typed.substring(last).contains(word.substring(last));
   }
 
   private static String place(Label label) {

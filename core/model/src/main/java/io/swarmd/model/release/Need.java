@@ -18,6 +18,7 @@ import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.label.Label;
 import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.schedule.Schedule;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +88,13 @@ public record Need(Release release, String what) {
     return KnownLabels.in(asked).filter(label -> label.neededBy() != Label.NeededBy.NOBODY)
         .filter(label -> differs(label, before.getSpec().getAnnotations(), asked)
             && differs(label, before.getPreviousSpec().getAnnotations(), asked))
-        .findFirst().map(label -> new Need(label.since(), "label " + label.name() + " of service " + asked.getName()));
+        .findFirst().map(label -> new Need(label.since(), "label " + label.name() + " of service " + asked.getName()))
+        .map(need -> hasZoneForHelper(asked) && need.release().isBefore(Release.FOURTH)
+            ? new Need(Release.FOURTH, "label " + Schedule.ZONE + " beside those of swarm-cronjob") : need);
+  }
+
+  private static boolean hasZoneForHelper(Annotations service) {
+    return Schedule.isOfHelper(service) && service.containsLabels(Schedule.ZONE);
   }
 
   private static boolean differs(Label label, Annotations before, Annotations asked) {

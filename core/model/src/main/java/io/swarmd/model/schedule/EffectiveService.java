@@ -9,8 +9,10 @@ import io.swarmd.api.ReplicatedService;
 import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.TaskSpec;
 import io.swarmd.api.Version;
 import io.swarmd.api.v1.ScheduledRuns;
+import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.ServiceOption;
@@ -36,7 +38,30 @@ public final class EffectiveService {
       return resting(service);
     }
     ScheduledRuns runs = service.getScheduledRuns();
-    return scheduled ? service.toBuilder().setSpec(runs.getRun()).setSpecVersion(runs.getRunVersion()).build() : service;
+    if (!scheduled) {
+      return service;
+    }
+    Service.Builder run = service.toBuilder().setSpec(runs.getRun()).setSpecVersion(runs.getRunVersion());
+    if (isRunOutdated(service)) {
+      // Its tasks may end as they began, but the old spec gets no further attempt.
+      run.getSpecBuilder().getTaskBuilder().getRestartBuilder().setCondition(RestartCondition.NONE);
+      run.getScheduledRunsBuilder().setRun(run.getSpec());
+    }
+    return run.build();
+  }
+
+  /** Whether an update has changed what tasks run, since the last run began. */
+  public static boolean isRunOutdated(Service service) {
+    ServiceSpec run = service.getScheduledRuns().getRun();
+    return service.getScheduledRuns().hasRun() && !service.getSpecVersion().equals(service.getScheduledRuns().getRunVersion())
+        && (!taskOfRun(service).toBuilder().setForceUpdate(run.getTask().getForceUpdate()).build().equals(run.getTask())
+            || KnownLabels.replaceTask(service.getSpec(), run.getAnnotations()));
+  }
+
+  private static TaskSpec taskOfRun(Service service) {
+    TaskSpec task = service.getSpec().getTask();
+    return ServiceMode.of(service).job() || RestartRule.of(task).condition() != RestartCondition.ANY ? task
+        : task.toBuilder().setRestart(task.getRestart().toBuilder().setCondition(RestartCondition.NONE)).build();
   }
 
   public static boolean isStopped(ServiceSpec spec) {
@@ -94,7 +119,7 @@ public final class EffectiveService {
    * restart policy says {@code on-failure}.
    */
   public static Service.Builder begin(Service service, Schedule schedule) {
-    ServiceSpec.Builder run = service.getSpec().toBuilder();
+    ServiceSpec.Builder run = service.getSpec().toBuilder().setTask(taskOfRun(service));
     switch (ServiceMode.of(service)) {
       case REPLICATED -> {
         long tasks = schedule.replicas().orElse(service.getSpec().getReplicated().getReplicas());
@@ -102,9 +127,6 @@ public final class EffectiveService {
       }
       case GLOBAL -> run.setGlobalJob(GlobalJob.getDefaultInstance());
       case REPLICATED_JOB, GLOBAL_JOB, UNSET -> { }
-    }
-    if (!ServiceMode.of(service).job() && RestartRule.of(run.getTask()).condition() == RestartCondition.ANY) {
-      run.getTaskBuilder().getRestartBuilder().setCondition(RestartCondition.NONE);
     }
     Service.Builder begun = service.toBuilder().setJobStatus(next(service.getJobStatus()))
         .setWaitsForOthers(!StartOrder.of(service.getSpec().getAnnotations()).isEmpty());

@@ -5,7 +5,6 @@ import io.swarmd.api.Service;
 import io.swarmd.model.image.ImageName;
 import io.swarmd.model.service.ServiceOption;
 import java.time.Duration;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -87,15 +86,15 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
   }
 
   private static Schedule parse(Annotations service) {
+    String zone = service.getLabelsOrDefault(ZONE, "UTC");
     if (isOfHelper(service)) {
       String text = service.getLabelsOrThrow(Helper.SCHEDULE);
       String replicas = service.getLabelsOrDefault(Helper.REPLICAS, "1");
-      return new Schedule(text, Cron.parse(text, ZoneOffset.UTC),
+      return new Schedule(service.containsLabels(ZONE) ? text + " " + zone : text, Cron.parse(text, Cron.zone(zone)),
           !Helper.isOn(service, Helper.SKIP_RUNNING), DEFAULT_LATE,
           OptionalLong.of(replicas.matches("\\d{1,6}") ? Long.parseLong(replicas) : 1), true);
     }
     String text = service.getLabelsOrThrow(LABEL);
-    String zone = service.getLabelsOrDefault(ZONE, "UTC");
     String overlap = service.getLabelsOrDefault(OVERLAP, SKIP);
     if (!List.of(SKIP, REPLACE).contains(overlap)) {
       throw new InvalidScheduleException("'" + overlap + "' is neither " + SKIP + " nor " + REPLACE);
@@ -107,12 +106,12 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
 
   /** Returns why our labels of a service are invalid, as a message for users. */
   public static Optional<String> validate(Annotations service) {
-    List<String> others = List.of(ZONE, OVERLAP, LATE);
+    List<String> others = service.containsLabels(Helper.SCHEDULE) ? List.of(OVERLAP, LATE) : List.of(ZONE, OVERLAP, LATE);
     Optional<String> alone = others.stream().filter(label -> !isOurs(service) && service.containsLabels(label)).findFirst();
     if (alone.isPresent()) {
       return Optional.of("label " + alone.get() + ": there is no label " + LABEL + " with the times, such as '0 3 * * *'");
     }
-    return isOurs(service) ? unreadable(service) : Optional.empty();
+    return isOurs(service) || isOfHelper(service) && service.containsLabels(ZONE) ? unreadable(service) : Optional.empty();
   }
 
   /** Returns why the labels of swarm-cronjob are invalid. Managers accept such a service anyway. */

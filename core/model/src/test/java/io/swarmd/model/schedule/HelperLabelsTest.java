@@ -3,6 +3,7 @@ package io.swarmd.model.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.Annotations;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,5 +26,15 @@ class HelperLabelsTest {
     assertThat(Schedule.warning(labels("1", "TZ=UTC TZ=UTC @daily")).orElseThrow()).endsWith("more than one time zone");
     assertThat(Schedule.warning(labels("1", "TZ=UTC ".repeat(15_000) + "@daily")).orElseThrow())
         .endsWith("longer than 1000 characters");
+  }
+
+  @Test
+  void theZoneLabelCountsForThemToo() {
+    Annotations tokyo = labels("true", "0 3 * * *").toBuilder().putLabels(Schedule.ZONE, "Asia/Tokyo").build();
+    Instant noon = Instant.parse("2026-03-01T12:00:00Z");
+
+    assertThat(Schedule.validate(tokyo)).isEmpty();
+    assertThat(Schedule.of(tokyo).orElseThrow().times().next(noon, noon)).contains(Instant.parse("2026-03-01T18:00:00Z"));
+    assertThat(Schedule.validate(tokyo.toBuilder().putLabels(Schedule.ZONE, "Tokio").build()).orElseThrow()).contains("Tokio");
   }
 }

@@ -10,6 +10,7 @@ import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.time.WireTime;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
@@ -25,11 +26,18 @@ record SchedulePlan(Service service, Optional<Instant> next) {
 
   private static final String STOPPED = "stopped";
 
+  /** How far the last run is. */
+  enum LastRun {
+    ENDED,
+    RUNNING,
+    /** It has not ended, but each of its tasks waits for another attempt or cannot start. */
+    FAILING
+  }
+
   /**
-   * @param running whether tasks of the last run still go on
    * @param helperRuns whether a helper starts the services that have its labels
    */
-  static SchedulePlan of(Service service, boolean running, boolean helperRuns, Instant now) {
+  static SchedulePlan of(Service service, LastRun last, boolean helperRuns, Instant now) {
     boolean stopped = EffectiveService.isStopped(service.getSpec());
     if (!Schedule.isSet(service.getSpec().getAnnotations())) {
       Service plain = service.hasScheduledRuns() ? service.toBuilder().clearScheduledRuns().build() : service;
@@ -49,21 +57,35 @@ record SchedulePlan(Service service, Optional<Instant> next) {
       return new SchedulePlan(service.getScheduledRuns().equals(left) ? service
           : service.toBuilder().setScheduledRuns(left).clearUpdateStatus().build(), Optional.empty());
     }
-    return scheduled(service, schedule.get(), running, now);
+    return scheduled(service, schedule.get(), last, now);
   }
 
-  private static SchedulePlan scheduled(Service service, Schedule schedule, boolean running, Instant now) {
+  private static SchedulePlan scheduled(Service service, Schedule schedule, LastRun last, Instant now) {
     ScheduledRuns runs = service.getScheduledRuns();
     PlannedTimes times = PlannedTimes.of(runs, schedule, now);
     long forced = service.getSpec().getTask().getForceUpdate();
     boolean asked = !runs.getSchedule().isEmpty() && forced > runs.getForced();
     Service.Builder changed = service.toBuilder().setScheduledRuns(times.noted().toBuilder().setForced(forced));
-    if ((times.due().isPresent() || asked) && !(running && !schedule.replaces())) {
+    boolean givesWay = last == LastRun.FAILING && (asked || EffectiveService.isRunOutdated(service));
+    if ((times.due().isPresent() || asked) && (last == LastRun.ENDED || schedule.replaces() || givesWay)) {
       changed = EffectiveService.begin(changed.build(), schedule);
       changed.getJobStatusBuilder().setLastExecution(WireTime.timestamp(times.due().orElse(now)));
     }
     String next = times.next().map(time -> "next run " + time.atOffset(ZoneOffset.UTC)).orElse("never runs again");
-    return new SchedulePlan(saying(changed.build(), next), times.next());
+    return new SchedulePlan(saying(changed.build(), next + skipped(changed.build(), last)), times.next());
+  }
+
+  /** Says that the last planned time was skipped, and why. Empty if it was not. */
+  private static String skipped(Service service, LastRun last) {
+    Instant planned = WireTime.instant(service.getScheduledRuns().getPlanned());
+    Instant began = WireTime.instant(service.getJobStatus().getLastExecution());
+    if (last == LastRun.ENDED || !planned.isAfter(began)
+        || !planned.isAfter(WireTime.instant(service.getScheduledRuns().getSince()))) {
+      return "";
+    }
+    return "; skipped " + planned.atOffset(ZoneOffset.UTC) + ", as the run of "
+        + began.truncatedTo(ChronoUnit.SECONDS).atOffset(ZoneOffset.UTC) + " had not ended"
+        + (last == LastRun.FAILING ? ": its tasks fail or cannot start" : "");
   }
 
   /** Clients that wait for the tasks of an update stop waiting when they see this status. */

@@ -2,11 +2,13 @@ package io.swarmd.orchestrator.schedule;
 
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.job.Iteration;
+import io.swarmd.orchestrator.schedule.SchedulePlan.LastRun;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
@@ -63,7 +65,7 @@ public final class Schedules extends Reconciler<String> {
   @Override
   protected void reconcile(String serviceId, StoreView view, Instant now) {
     view.get(Table.SERVICE, serviceId).ifPresent(service -> {
-      SchedulePlan plan = SchedulePlan.of(service, isRunning(service, view), cronjob.runs(), now);
+      SchedulePlan plan = SchedulePlan.of(service, lastRun(service, view), cronjob.runs(), now);
       if (!plan.service().equals(service)) {
         write(serviceId, Unit.of(serviceId, new Unit.Update<>(Table.SERVICE, plan.service())));
       }
@@ -71,15 +73,25 @@ public final class Schedules extends Reconciler<String> {
     });
   }
 
-  /** Whether the last run has tasks that have not ended, or will get more. */
-  private static boolean isRunning(Service service, StoreView view) {
+  /** A run has ended when its tasks have, and it will get no more. */
+  private static LastRun lastRun(Service service, StoreView view) {
     if (!service.getScheduledRuns().hasRun()) {
-      return false;
+      return LastRun.ENDED;
     }
     Service run = EffectiveService.of(service);
     List<Task> tasks = view.find(Index.TASK_BY_SERVICE, service.getId()).stream().filter(Iteration.of(run)::counts).toList();
-    long begun = tasks.stream().mapToLong(Task::getSlot).distinct().count();
-    return tasks.stream().anyMatch(task -> TaskStates.wanted(task) && !TaskStates.completed(task))
-        || ServiceMode.of(run) == ServiceMode.REPLICATED_JOB && begun < run.getSpec().getReplicatedJob().getTotalCompletions();
+    List<Task> live = tasks.stream().filter(task -> TaskStates.wanted(task) && !TaskStates.completed(task)).toList();
+    if (live.isEmpty()) {
+      long begun = tasks.stream().mapToLong(Task::getSlot).distinct().count();
+      return ServiceMode.of(run) == ServiceMode.REPLICATED_JOB && begun < run.getSpec().getReplicatedJob().getTotalCompletions()
+          ? LastRun.RUNNING : LastRun.ENDED;
+    }
+    return live.stream().allMatch(Schedules::isStuck) ? LastRun.FAILING : LastRun.RUNNING;
+  }
+
+  /** A task that runs is never stuck, even after failed attempts: it may be in the middle of its work. */
+  private static boolean isStuck(Task task) {
+    return TaskStates.terminal(task) || task.getDesiredState() == TaskState.READY
+        || TaskStates.observed(task) < TaskState.STARTING_VALUE && !task.getStatus().getErr().isEmpty();
   }
 }

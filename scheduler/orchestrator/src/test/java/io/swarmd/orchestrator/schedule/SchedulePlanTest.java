@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarmd.api.Service;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.orchestrator.TestObjects;
+import io.swarmd.orchestrator.schedule.SchedulePlan.LastRun;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Tag;
@@ -25,8 +26,8 @@ class SchedulePlanTest {
 
   /** Looks at this time, and returns how many runs there have been. */
   private long look(Instant now) {
-    SchedulePlan plan = SchedulePlan.of(job, false, false, now);
-    assertThat(SchedulePlan.of(plan.service(), false, false, now).service()).as("nothing is left to do")
+    SchedulePlan plan = SchedulePlan.of(job, LastRun.ENDED, false, now);
+    assertThat(SchedulePlan.of(plan.service(), LastRun.ENDED, false, now).service()).as("nothing is left to do")
         .isEqualTo(plan.service());
     job = plan.service();
     return job.getJobStatus().getJobIteration().getIndex();

@@ -29,6 +29,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Schedules and the orchestrator together. The clock begins at noon. */
 class SchedulesTest {
@@ -190,12 +192,70 @@ class SchedulesTest {
     given(TestObjects.withRestart(nightly(), TestObjects.restart(RestartCondition.ON_FAILURE, Duration.ZERO)));
     rig.pass(Duration.ofHours(16));
     rig.update(Table.SERVICE, JOB, service -> TestObjects.withImage(service, "image:2")).settle();
-    end(TaskState.FAILED);
     rig.pass(Duration.ofMinutes(1));
     assertThat(live()).hasSize(1).allMatch(task -> task.getSpec().getContainer().getImage().equals("image:1"));
     end(TaskState.COMPLETE);
     rig.pass(Duration.ofHours(23));
     assertThat(live()).hasSize(1).allMatch(task -> task.getSpec().getContainer().getImage().equals("image:2"));
+  }
+
+  private void mend() {
+    rig.update(Table.SERVICE, JOB, service -> TestObjects.withImage(service, "image:2")).settle();
+  }
+
+  private Stream<String> liveImages() {
+    return live().map(task -> task.getSpec().getContainer().getImage());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void aFailingRunIsNotTriedAgainAfterAnUpdate(boolean global, boolean duringTheRestartDelay) {
+    Service job = global ? TestObjects.global(JOB) : TestObjects.replicatedJob(JOB, 2, 2);
+    given(TestObjects.withRestart(labelled(job, "swarmd.schedule", "@hourly"),
+        TestObjects.restart(RestartCondition.ON_FAILURE, Duration.ofSeconds(5))));
+    rig.pass(Duration.ofMinutes(61));
+    end(TaskState.FAILED);
+    rig.pass(Duration.ofSeconds(duringTheRestartDelay ? 1 : 10));
+    assertThat(liveImages()).containsExactly("image:1", "image:1");
+
+    mend();
+    assertThat(live()).hasSize(duringTheRestartDelay ? 0 : 2);
+    end(TaskState.FAILED);
+    rig.start().pass(Duration.ofMinutes(10));
+    assertThat(live()).isEmpty();
+
+    rig.pass(Duration.ofMinutes(50));
+    end(TaskState.FAILED);
+    rig.pass(Duration.ofSeconds(10));
+    assertThat(liveImages()).as("the new run has its attempts").containsExactly("image:2", "image:2");
+  }
+
+  @Test
+  void aDeployThatChangesNoTaskLeavesARunItsAttempts() {
+    given(nightly());
+    rig.pass(Duration.ofHours(16));
+    rig.update(Table.SERVICE, JOB, service -> TestObjects.withImage(labelled(service, "a", "b"), "image:1")).settle();
+    end(TaskState.FAILED);
+    rig.pass(Duration.ofMinutes(1));
+
+    assertThat(live()).hasSize(1);
+  }
+
+  @Test
+  void aRunThatCannotStartIsNamedAndGivesWayToAMendedOne() {
+    given(labelled(nightly(), "swarmd.schedule", "@hourly"));
+    rig.pass(Duration.ofMinutes(61));
+    rig.update(Table.TASK, live().findFirst().orElseThrow().getId(), task -> task.toBuilder()
+        .setStatus(task.getStatus().toBuilder().setState(TaskState.PENDING).setErr("no suitable node")).build());
+    rig.pass(Duration.ofHours(1));
+    assertThat(rig.service(JOB).getUpdateStatus().getMessage()).isEqualTo("next run 2026-03-01T15:00Z; skipped"
+        + " 2026-03-01T14:00Z, as the run of 2026-03-01T13:00Z had not ended: its tasks fail or cannot start");
+
+    mend();
+    rig.pass(Duration.ofHours(1));
+
+    assertThat(liveImages()).containsExactly("image:2");
+    assertThat(rig.service(JOB).getUpdateStatus().getMessage()).isEqualTo("next run 2026-03-01T16:00Z");
   }
 
   @Test
