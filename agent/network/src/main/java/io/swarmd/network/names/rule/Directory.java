@@ -3,6 +3,7 @@ package io.swarmd.network.names.rule;
 import io.swarmd.api.v1.CarriedNetwork;
 import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.network.names.rule.QueryContext.Asker;
 import io.swarmd.network.names.rule.QueryContext.SeenNetwork;
 import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.state.NetworkMembers;
@@ -62,9 +63,15 @@ public final class Directory {
    * Returns the target of a name in the first of these networks where it has addresses. Returns empty when no network knows the
    * name, and a target without addresses when the name has no running tasks.
    */
-  Optional<NameTarget> find(String name, List<SeenNetwork> networks) {
-    List<NameTarget> all = networks.stream().flatMap(network -> find(new NameKey(network.id(), name)).stream()).toList();
+  Optional<NameTarget> find(String name, List<SeenNetwork> networks, Optional<Asker> asker) {
+    List<NameTarget> all = networks.stream().flatMap(network -> asker.flatMap(task -> itself(task, name, network.id()))
+        .or(() -> find(new NameKey(network.id(), name))).stream()).toList();
     return all.stream().filter(found -> !found.addresses().isEmpty()).findFirst().or(() -> all.stream().findFirst());
+  }
+
+  private Optional<NameTarget> itself(Asker task, String name, String networkId) {
+    List<IpAddress> own = task.addresses().getOrDefault(networkId, List.of());
+    return !own.isEmpty() && in(networkId).meansItself(name, task) ? Optional.of(new NameTarget(own, false)) : Optional.empty();
   }
 
   private Optional<NameTarget> find(NameKey key) {

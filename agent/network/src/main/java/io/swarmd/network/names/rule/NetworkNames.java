@@ -4,6 +4,7 @@ import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.api.v1.NetworkService;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.network.names.rule.QueryContext.Asker;
 import io.swarmd.network.state.NetworkMembers;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -85,6 +86,18 @@ final class NetworkNames {
     }
     return Optional.ofNullable(endpoints.get(name)).map(all -> new NameTarget(
         addresses(preferred(all, NetworkEndpoint::getServing)).distinct().toList(), false));
+  }
+
+  /**
+   * Returns whether a task gets its own address for a name of its service, because no other task takes connections under it. So
+   * a health check can use the name before the task is healthy. A task of a stack keeps that answer, as under Compose, where
+   * servers listen at the address of their name.
+   */
+  boolean meansItself(String name, Asker asker) {
+    List<NetworkService> named = services.getOrDefault(name, List.of());
+    return named.stream().anyMatch(service -> service.getServiceId().equals(asker.serviceId()))
+        && named.stream().allMatch(service -> tasks.getOrDefault(service.getServiceId(), List.of()).stream()
+            .allMatch(serving -> asker.ofStack() && serving.getTaskId().equals(asker.taskId())));
   }
 
   /**

@@ -4,9 +4,15 @@ import io.swarmd.api.ContainerSpec.DNSConfig;
 import io.swarmd.api.Network;
 import io.swarmd.api.NetworkAttachment;
 import io.swarmd.api.Task;
+import io.swarmd.model.address.IpAddress;
+import io.swarmd.model.address.Subnet;
 import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.service.Stack;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The context of a task's DNS queries.
@@ -17,8 +23,25 @@ import java.util.List;
  * @param keepsSingleNames whether its resolver adds search domains to names without a dot, which are then not forwarded as
  *     they are
  * @param servers its own name servers for unknown names; empty for those of the node
+ * @param asker the task, if this node knows its spec
  */
-public record QueryContext(List<SeenNetwork> networks, boolean enclosed, boolean keepsSingleNames, List<String> servers) {
+public record QueryContext(List<SeenNetwork> networks, boolean enclosed, boolean keepsSingleNames, List<String> servers,
+    Optional<Asker> asker) {
+
+  /**
+   * A task that may ask for the name of its own service.
+   *
+   * @param addresses by the id of the network
+   */
+  public record Asker(String taskId, String serviceId, boolean ofStack, Map<String, List<IpAddress>> addresses) {
+
+    private static Asker of(Task task) {
+      return new Asker(task.getId(), task.getServiceId(), !Stack.of(task.getServiceAnnotations()).isEmpty(),
+          task.getNetworksList().stream().collect(Collectors.toMap(attachment -> attachment.getNetwork().getId(),
+              attachment -> attachment.getAddressesList().stream().flatMap(text -> Subnet.parseAddress(text).stream()).toList(),
+              (first, _) -> first)));
+    }
+  }
 
   /** A network, with the name that may follow the names of its members. */
   public record SeenNetwork(String id, String name) {
@@ -40,14 +63,15 @@ public record QueryContext(List<SeenNetwork> networks, boolean enclosed, boolean
     DNSConfig dns = task.getSpec().getContainer().getDnsConfig();
     QueryContext context = in(task.getNetworksList().stream().map(NetworkAttachment::getNetwork).toList());
     return new QueryContext(context.networks(), context.enclosed() && dns.getNameserversCount() == 0,
-        dns.getOptionsList().stream().anyMatch(QueryContext::asksForDots), dns.getNameserversList());
+        dns.getOptionsList().stream().anyMatch(QueryContext::asksForDots), dns.getNameserversList(), Optional.of(Asker.of(task)));
   }
 
   /** Returns the context of a client of which only the networks are known. */
   static QueryContext in(List<Network> networks) {
     return new QueryContext(
         networks.stream().filter(QueryContext::hasNames).sorted(ORDER).map(SeenNetwork::of).toList(),
-        !networks.isEmpty() && networks.stream().allMatch(network -> network.getSpec().getInternal()), false, List.of());
+        !networks.isEmpty() && networks.stream().allMatch(network -> network.getSpec().getInternal()), false, List.of(),
+        Optional.empty());
   }
 
   /**

@@ -61,11 +61,11 @@ public final class Rules {
    * with the longest member name first.
    */
   private Optional<NameTarget> find(String name) {
-    Optional<NameTarget> found = directory.find(name, context.networks());
+    Optional<NameTarget> found = directory.find(name, context.networks(), context.asker());
     for (int dot = name.lastIndexOf('.'); dot > 0 && found.isEmpty(); dot = name.lastIndexOf('.', dot - 1)) {
       String network = name.substring(dot + 1);
       List<SeenNetwork> meant = context.networks().stream().filter(seen -> seen.name().equalsIgnoreCase(network)).toList();
-      found = directory.find(name.substring(0, dot), meant);
+      found = directory.find(name.substring(0, dot), meant, context.asker());
     }
     return found;
   }

@@ -18,7 +18,7 @@ class DirectoryTest {
   private static final QueryContext ASKER = QueryContext.in(List.of(overlay("front", false)));
 
   private static List<IpAddress> whoIs(String name, Directory directory) {
-    return directory.find(name, ASKER.networks()).map(NameTarget::addresses).orElse(List.of());
+    return directory.find(name, ASKER.networks(), ASKER.asker()).map(NameTarget::addresses).orElse(List.of());
   }
 
   @Test

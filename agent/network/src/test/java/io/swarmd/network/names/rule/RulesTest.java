@@ -171,4 +171,24 @@ class RulesTest {
   void aTaskWithoutNetworksOfTheClusterAsksOthers() {
     assertThat(ask(taskIn("t"), true, ClusterNetworks.NOTHING, "A", "web")).isEqualTo(new Outside());
   }
+
+  @ParameterizedTest(name = "{0} of stack [{2}] asks for {3}")
+  @CsvSource({
+      "idle.1.eee, idle, '', idle, 10.0.1.99",
+      "idle.1.eee, idle, '', idle.front, 10.0.1.99",
+      "idle.1.eee, idle, '', one, 10.0.1.4",
+      "idle.1.eee, idle, '', tasks.idle, Nobody[]",
+      "one.1, one, '', one, 10.0.1.4",
+      "one.1, one, shop, one, 10.0.1.99",
+      "one.1, one, shop, alias, 10.0.1.99",
+      "one.2, one, shop, one, 10.0.1.4"})
+  void aTaskFindsItselfUnderItsServiceWhileNoOtherServes(String id, String service, String stack, String name, String answer) {
+    ClusterNetworks state = Picture.of(network("front"), node("n1", true), service("front", List.of("idle"), "10.0.1.3"),
+        service("front", List.of("one", "alias"), "10.0.1.4"), task("front", "one", List.of("one.1"), "10.0.1.99/24"));
+    Task.Builder asker = taskIn(id, overlay("front", false)).toBuilder().setServiceId(service);
+    asker.getNetworksBuilder(0).addAddresses("10.0.1.99/24");
+    asker.getServiceAnnotationsBuilder().putLabels("com.docker.stack.namespace", stack);
+
+    assertThat(text(ask(asker.build(), true, state, "A", name))).isEqualTo(answer);
+  }
 }
