@@ -251,6 +251,8 @@ final class OpenTasks {
   /** Builds the hosts file of a process with a network of its own: its own addresses and the entries of its service. */
   private static final class HostsFile {
 
+    /** Docker's word for an address of the machine. */
+    private static final String HOST_GATEWAY = "host-gateway";
     private static final List<String> EVERYWHERE = List.of(
         "127.0.0.1\tlocalhost",
         "::1\tlocalhost ip6-localhost ip6-loopback",
@@ -266,7 +268,14 @@ final class OpenTasks {
       String requested = task.getSpec().getContainer().getHostname();
       String name = requested.isEmpty() ? MachineDescription.hostname() : requested;
       List<String> lines = new ArrayList<>(EVERYWHERE);
-      lines.addAll(task.getSpec().getContainer().getHostsList());
+      for (String entry : task.getSpec().getContainer().getHostsList()) {
+        if (!entry.startsWith(HOST_GATEWAY + " ")) {
+          lines.add(entry);
+        } else {
+          // A task in internal networks cannot reach the node.
+          outside.nodeAddress().ifPresent(node -> lines.add(node + entry.substring(HOST_GATEWAY.length())));
+        }
+      }
       RequiredNetworks.overlays(task).forEach(attachment -> attachment.getAddressesList().stream()
           .flatMap(address -> Subnet.parseAddress(address).stream()).forEach(address -> lines.add(address + "\t" + name)));
       if (RequiredNetworks.overlays(task).isEmpty()) {

@@ -2,6 +2,7 @@ package io.swarmd.network;
 
 import io.swarmd.model.address.IpAddress;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The link by which this node reaches a task from the host namespace.
@@ -17,5 +18,10 @@ public record OutsideLink(String gateway, List<IpAddress> addresses) {
 
   public OutsideLink {
     addresses = List.copyOf(addresses);
+  }
+
+  /** Returns the node's IPv4 address on the bridge for processes, which is the first of a /16. */
+  Optional<IpAddress> nodeAddress() {
+    return addresses.stream().filter(IpAddress::isIpv4).findFirst().map(own -> IpAddress.ofIpv4((own.ipv4Bits() & ~0xffffL) + 1));
   }
 }

@@ -43,8 +43,10 @@ record RequestedPlugins(Set<String> volumeDrivers, Set<String> networkDrivers, S
   }
 
   private String asksFor() {
-    return Stream.of(volumeDrivers.stream().sorted(), networkDrivers.stream().sorted(), Stream.of(logDriver))
-        .flatMap(names -> names).filter(name -> !name.isEmpty()).collect(Collectors.joining(", ", "plugin ", ""));
+    // Every Engine has the overlay driver, so it is named only if nothing else can be missing.
+    String others = Stream.of(volumeDrivers.stream().sorted(), networkDrivers.stream().sorted(), Stream.of(logDriver))
+        .flatMap(names -> names).filter(name -> !name.isEmpty() && !name.equals(OVERLAY)).collect(Collectors.joining(", "));
+    return "plugin " + (others.isEmpty() ? OVERLAY : others);
   }
 
   private boolean asksNothing() {

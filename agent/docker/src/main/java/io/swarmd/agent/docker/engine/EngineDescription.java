@@ -104,6 +104,10 @@ public final class EngineDescription {
     // Every Engine lists this driver. If it was missing, tasks with such networks would wait without a reason; so they come here
     // and are refused with one.
     plugins.add(MachineDescription.plugin("Network", "overlay"));
+    // Podman takes Docker's name for its own driver that writes files, but does not list it.
+    if (plugins.contains(MachineDescription.plugin("Log", "k8s-file"))) {
+      plugins.add(MachineDescription.plugin("Log", "json-file"));
+    }
     added.forEach(plugin -> addTo(plugins, plugin));
     List<PluginDescription> sorted = new ArrayList<>(plugins);
     sorted.sort(ORDER);

@@ -39,6 +39,7 @@ public final class ImageTransfer implements BlobSources {
   private Optional<IOException> end = Optional.empty();
   private volatile Download download = new Download();
   private volatile boolean cancelled;
+  private boolean pulled;
 
   /**
    * @param name of the image, for users
@@ -98,6 +99,7 @@ public final class ImageTransfer implements BlobSources {
       AuthConfig own = new AuthConfig().withRegistryAddress(registry.address())
           .withUsername(login.user()).withPassword(login.password());
       pull(passing, own);
+      pulled = true;
       String id = EngineImages.id(exchange.images().inspect(passing.text())
           .orElseThrow(() -> new IllegalStateException("the Engine does not keep image " + name)));
       exchange.images().remember(id, manifest, image.getRegistryNamesList());
@@ -130,9 +132,14 @@ public final class ImageTransfer implements BlobSources {
     return end;
   }
 
-  /** Removes the name by which the Engine pulled the image. The image needs another one by then. */
+  /**
+   * Removes the name by which the Engine pulled the image. The image needs another one by then. Only the transfer that pulled it
+   * may do so: Podman finds the image by the digest also without that name, and would remove the image itself.
+   */
   public void removePassingName() {
-    exchange.images().removeName(new EngineImages.PassingName(exchange.registry().address(), manifest.digest()).text());
+    if (pulled) {
+      exchange.images().removeName(new EngineImages.PassingName(exchange.registry().address(), manifest.digest()).text());
+    }
   }
 
   /** Ends {@link #run}. Blobs that are coming are kept for a while. */
