@@ -26,7 +26,7 @@ public interface TaskController {
   /** Sets the latest version of the task; called before the next operation. */
   default void update(Task task) {}
 
-  /** Sets what to call from any thread with the progress of the preparation, in a few words for users. */
+  /** Sets what to call from any thread with the progress of the preparation or the start, in a few words for users. */
   default void onProgress(Consumer<String> listener) {}
 
   /** Prepares everything that the start needs, such as images. */

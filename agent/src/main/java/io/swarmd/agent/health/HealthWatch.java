@@ -1,11 +1,13 @@
 package io.swarmd.agent.health;
 
 import io.swarmd.agent.exec.Polling;
+import io.swarmd.model.task.ShownTask;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,12 +23,22 @@ public final class HealthWatch {
   private final BooleanSupplier over;
   private final CompletableFuture<Void> healthy = new CompletableFuture<>();
   private final CompletableFuture<String> unhealthy = new CompletableFuture<>();
+  private Optional<Consumer<String>> waiting = Optional.empty();
 
   /** @param over whether the task no longer needs to be probed */
   public HealthWatch(HealthCheck check, HealthProbe probe, BooleanSupplier over) {
     this.check = check;
     this.probe = probe;
     this.over = over;
+  }
+
+  /**
+   * Probes on until the first success, however many probes fail. Call this before {@link #run}.
+   *
+   * @param listener is told once, when the task would otherwise be unhealthy
+   */
+  public void waitForFirstSuccess(Consumer<String> listener) {
+    waiting = Optional.of(listener);
   }
 
   /** Completes when the first probe succeeds, or when the task is over. */
@@ -49,18 +61,25 @@ public final class HealthWatch {
     long start = System.nanoTime();
     Health health = Health.UNKNOWN;
     try {
-      while (!health.isUnhealthy(check)) {
+      while (!health.isUnhealthy(check) || isWaitedFor(health)) {
         Duration running = Duration.ofNanos(System.nanoTime() - start);
         if (Polling.waitUntil(over, health.pause(check, running), POLL_MILLIS)) {
           healthy.complete(null);
           return;
         }
         health = after(health, start);
+        if (isWaitedFor(health) && health.failures() == check.retries()) {
+          waiting.orElseThrow().accept(ShownTask.NOT_HEALTHY_YET + health.failedProbes());
+        }
       }
       unhealthy.complete(health.verdict());
     } catch (InterruptedException stopped) {
       log.debug("a health check was interrupted", stopped);
     }
+  }
+
+  private boolean isWaitedFor(Health health) {
+    return waiting.isPresent() && !health.hasSucceeded();
   }
 
   private Health after(Health health, long start) throws InterruptedException {
@@ -114,7 +133,11 @@ public final class HealthWatch {
 
     /** Why the task is unhealthy. */
     String verdict() {
-      return "unhealthy container: " + failures + " health checks in a row failed, the last one: " + lastOutput;
+      return "unhealthy container: " + failedProbes();
+    }
+
+    String failedProbes() {
+      return failures + " health checks in a row failed, the last one: " + lastOutput;
     }
   }
 }

@@ -18,6 +18,7 @@ import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.expansion.PayloadTemplates;
+import io.swarmd.model.service.ServiceOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -48,6 +50,7 @@ final class ProcessController implements TaskController {
   private final ReentrantLock lock = new ReentrantLock();
   private volatile Optional<Process> supervisor = Optional.empty();
   private volatile Optional<ContainerStatus> status = Optional.empty();
+  private volatile Consumer<String> progress = _ -> { };
   private volatile boolean ending;
   private volatile boolean ended;
   private volatile boolean closed;
@@ -88,6 +91,11 @@ final class ProcessController implements TaskController {
   }
 
   @Override
+  public void onProgress(Consumer<String> listener) {
+    progress = listener;
+  }
+
+  @Override
   public CompletableFuture<Void> prepare() {
     return runLocked(() -> {
       if (!directory.isStarted()) {
@@ -113,7 +121,7 @@ final class ProcessController implements TaskController {
     new ProcessStopper(directory, context.bootId()).awaitStart(
         () -> !ending && supervisor.filter(Process::isAlive).isPresent());
     recordProcess();
-    watchHealth();
+    watchHealth(ServiceOption.WAIT_FOR_HEALTH.isOn(task.getServiceAnnotations()));
   }
 
   /** Opens the task's network, also if an earlier agent started the task. Call this while holding the lock. */
@@ -142,13 +150,16 @@ final class ProcessController implements TaskController {
   }
 
   /** Starts the health probes, once. Call this while holding the lock. */
-  private void watchHealth() throws IOException {
+  private void watchHealth(boolean waitsForFirstSuccess) throws IOException {
     if (spec.health().isEmpty() || health.isPresent() || directory.process().isEmpty() || isOver()) {
       return;
     }
     HealthCheck check = spec.health().get();
     launch().writeProbe(check, directory.process().get());
     HealthWatch watch = new HealthWatch(check, directory.probe(), () -> ending || closed || isOver());
+    if (waitsForFirstSuccess) {
+      watch.waitForFirstSuccess(progress);
+    }
     health = Optional.of(watch);
     context.blocking().execute(watch::run);
   }
@@ -175,7 +186,7 @@ final class ProcessController implements TaskController {
       if (!isOver()) {
         reconnect();
       }
-      watchHealth();
+      watchHealth(false);
     }).whenCompleteAsync((watched, failure) -> {
       if (failure == null) {
         await(end);

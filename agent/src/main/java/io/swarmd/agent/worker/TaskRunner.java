@@ -6,6 +6,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Timer;
+import io.swarmd.model.task.ShownTask;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.task.TaskStates;
 import java.time.Duration;
@@ -53,9 +54,14 @@ final class TaskRunner {
     controller.onProgress(text -> context.loop().execute(() -> progress(text)));
   }
 
-  /** Shows how far the preparation is. */
+  /** Shows how far the preparation is, or why the start takes long. */
   private void progress(String text) {
-    if (!closed && call.isPresent() && task.getStatus().getState() == TaskState.PREPARING) {
+    if (closed || call.isEmpty()) {
+      return;
+    }
+    if (task.getStatus().getState() == TaskState.STARTING && text.startsWith(ShownTask.NOT_HEALTHY_YET)) {
+      settle(task.getStatus().toBuilder().setErr(text).build(), Optional.empty());
+    } else if (task.getStatus().getState() == TaskState.PREPARING) {
       settle(StatusRules.moved(task.getStatus(), TaskState.PREPARING, text), Optional.empty());
     }
   }

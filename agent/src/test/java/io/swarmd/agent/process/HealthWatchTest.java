@@ -110,6 +110,23 @@ class HealthWatchTest {
   }
 
   @Test
+  void aTaskThatWaitsForHealthIsEndedOnlyAfterItWasWell() throws IOException {
+    Task.Builder patient = task("test -e " + file("well"), 2).toBuilder();
+    patient.getServiceAnnotationsBuilder().putLabels("swarmd.wait-for-health", "true");
+    TaskController controller = prepared(patient.build());
+    CompletableFuture<String> said = new CompletableFuture<>();
+    controller.onProgress(said::complete);
+    CompletableFuture<Void> started = controller.start();
+    assertThat(said.join()).startsWith("not healthy yet: 2 health checks in a row failed");
+
+    Files.createFile(file("well"));
+    started.join();
+    Files.delete(file("well"));
+
+    assertThatThrownBy(() -> controller.awaitEnd().join()).rootCause().hasMessageContaining("unhealthy container");
+  }
+
+  @Test
   void aTaskThatIsWellNoMoreIsEnded() throws IOException {
     Files.createFile(file("well"));
     TaskController controller = prepared(task("test -e " + file("well"), 2));

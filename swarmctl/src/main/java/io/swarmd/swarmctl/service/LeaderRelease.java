@@ -8,6 +8,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.label.Label;
 import io.swarmd.model.release.Need;
+import io.swarmd.model.release.Release;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
 import java.util.List;
@@ -31,6 +32,13 @@ public final class LeaderRelease {
     if (Label.anyIn(spec.getAnnotations().getLabelsMap())) {
       Need.ofLabels(stored, spec).ifPresent(need -> check(in, need));
     }
+  }
+
+  /** Whether all managers have the release; false if they do not say. */
+  public static boolean isKnownToAll(Invocation in, Release release) {
+    List<Node> managers = managers(in);
+    return !managers.isEmpty() && managers.stream().allMatch(node ->
+        Release.of(node.getDescription()).filter(its -> !its.isBefore(release)).isPresent());
   }
 
   static void check(Invocation in, Need need) {

@@ -70,6 +70,7 @@ final class StackDeployment {
   private void deploy() {
     boolean isOnNode = Destination.isThisMachine(in.address(), name -> in.variable(name).orElse(null));
     ProjectBinds binds = translateBinds(path -> allowedPaths().map(allowed -> allowed.contains(path)).orElse(isOnNode));
+    FirstHealthCheck.waitFor(in, wanted.services);
     check.checkStored();
     refuseProblems();
     List<Service> removed = in.on(StackCommands.PRUNE.name()) ? orphans() : List.of();

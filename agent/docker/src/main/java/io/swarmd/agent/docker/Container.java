@@ -140,10 +140,14 @@ record Container(InspectContainerResponse inspected) {
 
   /** The failure of a container that was stopped because its health check failed, with the output of the last probe. */
   ExitFailure unhealthyEnd(Container stopped) {
+    return new ExitFailure(stopped.status(), "dockerexec: unhealthy container" + lastProbeSuffix());
+  }
+
+  /** The output of the last probe, to append to a message. */
+  String lastProbeSuffix() {
     String output = lastProbe().strip();
     String shown = output.length() > OUTPUT_MAX ? output.substring(0, OUTPUT_MAX) : output;
-    return new ExitFailure(stopped.status(),
-        "dockerexec: unhealthy container" + (shown.isEmpty() ? "" : ": " + shown));
+    return shown.isEmpty() ? "" : ": " + shown;
   }
 
   private String lastProbe() {

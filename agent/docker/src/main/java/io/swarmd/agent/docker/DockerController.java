@@ -1,5 +1,6 @@
 package io.swarmd.agent.docker;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.model.Mount;
@@ -26,6 +27,8 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.engine.NewerOption;
 import io.swarmd.model.expansion.PayloadTemplates;
+import io.swarmd.model.service.ServiceOption;
+import io.swarmd.model.task.ShownTask;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -62,6 +65,7 @@ final class DockerController implements TaskController {
   private volatile Optional<PortStatus> ports = Optional.empty();
   /** Whether this process started the container, and not an earlier one. */
   private volatile boolean startedHere;
+  private volatile Consumer<String> progress = _ -> { };
   private volatile boolean ending;
   private volatile boolean over;
   private volatile Optional<ContainerMeter> meter = Optional.empty();
@@ -114,6 +118,7 @@ final class DockerController implements TaskController {
 
   @Override
   public void onProgress(Consumer<String> listener) {
+    progress = listener;
     pull.onProgress(listener);
     incoming.onProgress(listener);
   }
@@ -168,7 +173,7 @@ final class DockerController implements TaskController {
     HostsFile.fix(started.inspected());
     if (!started.hasEnded()) {
       connectOrStop(started);
-      watchHealth(started);
+      watchHealth(started, waitsForHealth());
     }
     recordStatus(started);
   }
@@ -219,7 +224,7 @@ final class DockerController implements TaskController {
   }
 
   /** Begins to run the health check if the Engine does not. */
-  private void watchHealth(Container running) {
+  private void watchHealth(Container running, boolean waitsForFirstSuccess) {
     if (!context.probing() || health.isPresent()) {
       return;
     }
@@ -227,11 +232,18 @@ final class DockerController implements TaskController {
         running.inspected().getImageId()).map(check -> {
           HealthWatch watch = new HealthWatch(
               check, new ContainerProbe(new ContainerAccess(context.engine(), running::inspected), check.command()), () -> over);
+          if (waitsForFirstSuccess) {
+            watch.waitForFirstSuccess(progress);
+          }
           watch.healthy().thenRun(() -> context.events().wakeUp(taskId()));
           watch.unhealthy().thenRun(() -> context.events().wakeUp(taskId()));
           context.threads().execute(watch::run);
           return watch;
         });
+  }
+
+  private boolean waitsForHealth() {
+    return ServiceOption.WAIT_FOR_HEALTH.isOn(wanted.task().getServiceAnnotations());
   }
 
   private boolean isBeingChecked(Container container) {
@@ -248,6 +260,11 @@ final class DockerController implements TaskController {
       if (isBeingChecked(container) && !container.hasEnded()) {
         return false;
       }
+      if (waitsForHealth() && container.isUnhealthy() && !container.hasEnded()) {
+        // The Engine goes on checking, and reports the first success.
+        progress.accept(ShownTask.NOT_HEALTHY_YET + "its health check fails" + container.lastProbeSuffix());
+        return false;
+      }
       if (container.isChecked() || health.isPresent()) {
         requireHealthy(container);
       }
@@ -260,7 +277,7 @@ final class DockerController implements TaskController {
     return context.events().until(taskId(), () -> {
       Container container = require();
       if (!container.hasEnded() && !isUnhealthy(container)) {
-        watchHealth(container);
+        watchHealth(container, false);
         recordStatus(container);
         requireSocket(container);
         reconnect(container);
@@ -434,6 +451,21 @@ final class DockerController implements TaskController {
           .withDriverOpts(volume.driver().getOptionsMap()).exec()));
     }
 
+    /** Podman 4.3 refuses Docker's word for an address of the machine. */
+    private void resolveHostGateway(ObjectNode request) {
+      String word = ":host-gateway";
+      if (request.at("/HostConfig/ExtraHosts") instanceof ArrayNode hosts) {
+        for (int at = 0; at < hosts.size(); at++) {
+          String entry = hosts.get(at).asText();
+          if (entry.endsWith(word)) {
+            String gateway = request.at("/HostConfig/NetworkMode").asText().equals("host") ? "127.0.0.1"
+                : context.engine().json("/networks/podman").at("/IPAM/Config/0/Gateway").asText();
+            hosts.set(at, entry.substring(0, entry.length() - word.length()) + ":" + gateway);
+          }
+        }
+      }
+    }
+
     private Container create(ImagePull.LocalImage image) {
       List<Mount> files = wanted.files().isEmpty() ? List.of()
           : context.files().orElseThrow().make(wanted.task().getId(), wanted.files());
@@ -443,6 +475,7 @@ final class DockerController implements TaskController {
         context.preparedFor(wanted).ifPresent(networks -> networks.prepare(wanted.task()).addTo(request));
         if (context.probing()) {
           ContainerProbe.disablePodmans(context.engine(), request, image.name());
+          resolveHostGateway(request);
         }
         context.engine().create(wanted.name(), request.put("Image", image.name()));
       } catch (EngineRefusal refused) {

@@ -125,6 +125,8 @@ public final class KnownLabels {
       option(ServiceOption.WARN_OF_UNKNOWN_LABELS, SWITCH, "warns if a constraint names a label that no node has"),
       option(ServiceOption.SPREAD_BY_RESERVATION, SWITCH, "of nodes with equally many tasks, takes the least reserved"),
       option(ServiceOption.UNLABELLED_LAST, SWITCH, "uses nodes without the labels of its spread preferences last"),
+      option(ServiceOption.WAIT_FOR_HEALTH, SWITCH, "stops no task as unhealthy before its first good health check")
+          .since(Release.FOURTH, NOBODY).unversioned(),
       option(ServiceOption.REGISTRY_ONLY, SWITCH, "pulls the image from the registry, never from another node")
           .since(THIRD, NOBODY),
       option(ServiceOption.BUILT_IMAGE, "the service's image",

@@ -25,6 +25,8 @@ public enum ServiceOption {
   AVOID("swarmd.avoid"),
   /** Nodes get its image from the registry alone, not from each other. */
   REGISTRY_ONLY("swarmd.registry-only"),
+  /** Its tasks are not stopped as unhealthy before their first good health check. */
+  WAIT_FOR_HEALTH("swarmd.wait-for-health"),
   /** It has no tasks until the label is gone. */
   STOPPED("swarmd.stopped"),
   /** The service's image, if only nodes have it. Managers set it for the docker command line. */

@@ -8,6 +8,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.WaitingTask;
 import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.task.ShownTask;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.text.VisibleText;
@@ -112,7 +113,8 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
     String cause = failing.isEmpty() ? "" : obstacle(failing, waiting);
     Optional<String> permanentFailure =
         stopped(asked, service).map(why -> why + (contains(why, cause) ? "" : " (" + cause + ")"))
-            .or(() -> replacing(update) ? Optional.empty() : ended(service, current)).or(() -> endsAgain(service, current));
+            .or(() -> replacing(update) ? Optional.empty() : ended(service, current)).or(() -> endsAgain(service, current))
+            .or(() -> notHealthy(service, current));
     return new ServiceProgress(false, running + ended, desired, reached, update, obstacle, permanentFailure);
   }
 
@@ -134,6 +136,14 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
           ? Optional.empty() : Optional.of(name + " runs as it did before, its update failed: " + message);
       default -> Optional.empty();
     };
+  }
+
+  /** Such a task is never stopped, so the waiting would not end. {@code docker compose up --wait} gives up here, too. */
+  private static Optional<String> notHealthy(Service service, List<Task> current) {
+    return current.stream().filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.STARTING)
+        .map(task -> task.getStatus().getErr()).filter(error -> error.startsWith(ShownTask.NOT_HEALTHY_YET)).findFirst()
+        .map(error -> "service " + service.getSpec().getAnnotations().getName() + " is " + VisibleText.value(error)
+            + "; its task keeps running; if it needs longer to start, give the health check a start_period");
   }
 
   /** Reports tasks that exit each time they start: the user would otherwise see no error, and wait forever. */

@@ -180,6 +180,57 @@ class PodmanTest {
     assertThat(swarm.swarm().running("checked")).doesNotContain(healthy);
   }
 
+  @Test
+  void aTaskThatWaitsForHealthOutlivesFailedChecksAndFindsItself() {
+    List<String> nodes = List.of(FOUND, DOCKER);
+    swarm.docker("network", "create", "--driver", "overlay", "own");
+    for (String node : nodes) {
+      swarm.create("slow-" + node, "exec serve 80", on(node), "--network", "own", "--label", "swarmd.wait-for-health=true",
+          "--health-cmd", "[ -e /tmp/set-up ] && ask slow-" + node + " 80", "--health-interval", "500ms", "--health-retries",
+          "1");
+    }
+    for (String node : nodes) {
+      String name = "slow-" + node;
+      await(name + " says why it waits").atMost(Swarm.PATIENCE).until(() -> swarm.swarm().tasks(name).stream()
+          .anyMatch(task -> task.getStatus().getErr().startsWith("not healthy yet: ")));
+      String first = swarm.swarm().tasks(name).getFirst().getId();
+      swarm.in(node, name, "touch /tmp/set-up").orFail();
+      assertThat(only(name).getId()).isEqualTo(first);
+
+      swarm.in(node, name, "rm /tmp/set-up");
+      await(name + " is stopped once it was healthy").atMost(Swarm.PATIENCE).until(() -> swarm.swarm().tasks(name).stream()
+          .anyMatch(task -> task.getStatus().getErr().contains("unhealthy container")));
+    }
+  }
+
+  @Test
+  void dockersWordsForLogsAndTheMachineWork() {
+    swarm.create("prepared", WAIT, on(FOUND), "--publish", "8088:80", "--host", "machine:host-gateway", "--log-driver",
+        "json-file", "--log-opt", "max-size=1m", "--log-opt", "max-file=3");
+    swarm.create("bridged", WAIT, on(FOUND), "--host", "machine:host-gateway");
+    for (String service : List.of("prepared", "bridged")) {
+      only(service);
+      String address = swarm.in(FOUND, service, "getent hosts machine").orFail().split(" ", 2)[0];
+      assertThat(swarm.node(FOUND).machine().run("ip", "address").orFail()).contains("inet " + address + "/");
+    }
+  }
+
+  @Test
+  void servicesThatShareAnImageOfAnotherNodeStartAtOnce() {
+    swarm.node(DOCKER).docker("run", "--name", "base", EngineImage.NAME, "touch", "/built").orFail();
+    swarm.node(DOCKER).docker("commit", "base", "app:1").orFail();
+    List<String> names = List.of("web", "worker", "mailer");
+    availability(LINKED, "pause");
+    try {
+      names.forEach(name -> swarm.createFrom("app:1", name, WAIT, on(LINKED)));
+    } finally {
+      availability(LINKED, "active");
+    }
+    names.forEach(PodmanTest::only);
+
+    assertThat(names).allSatisfy(name -> assertThat(swarm.swarm().tasks(name)).hasSize(1));
+  }
+
   /** This machine has no SELinux. The tests of the module agent-docker with this tag show that Podman is to label the files. */
   @Test
   @Tag("podman-5")

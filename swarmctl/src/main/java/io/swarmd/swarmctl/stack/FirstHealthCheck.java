@@ -1,0 +1,55 @@
+package io.swarmd.swarmctl.stack;
+
+import io.swarmd.api.ContainerSpec;
+import io.swarmd.api.HealthConfig;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.UpdateConfig;
+import io.swarmd.model.release.Release;
+import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.service.ServiceOption;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.service.LeaderRelease;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Lets tasks of a Compose file take as long as they need for their first good health check. Compose never stops an unhealthy
+ * container, so files rarely have a start period, and a database that is stopped while it sets itself up loses data. A label of
+ * the service says so, because that replaces no task.
+ */
+final class FirstHealthCheck {
+
+  private static final String LABEL = ServiceOption.WAIT_FOR_HEALTH.label();
+
+  private FirstHealthCheck() {}
+
+  /** Adds the label where it is needed, unless a manager is older: those refuse unknown labels from members of teams. */
+  static void waitFor(Invocation in, Map<String, ServiceSpec> specs) {
+    if (specs.values().stream().anyMatch(FirstHealthCheck::isWaitedFor) && LeaderRelease.isKnownToAll(in, Release.FOURTH)) {
+      specs.replaceAll((_, spec) -> isWaitedFor(spec) ? labelled(spec) : spec);
+    }
+  }
+
+  static boolean isWaitedFor(ServiceSpec spec) {
+    return !spec.getAnnotations().containsLabels(LABEL) && mayBeChecked(spec.getTask().getContainer())
+        && !spec.getTask().getContainer().getHealthcheck().hasStartPeriod() && !takesBackFailures(spec);
+  }
+
+  /** An image may have a check that the file does not show. A process has no image. */
+  private static boolean mayBeChecked(ContainerSpec container) {
+    HealthConfig check = container.getHealthcheck();
+    return check.getTestCount() > 0 ? !check.getTest(0).equals("NONE")
+        : !Set.of("host", "host:latest").contains(container.getImage());
+  }
+
+  /** Such a file is written for a cluster, and counts on unhealthy tasks to fail. */
+  private static boolean takesBackFailures(ServiceSpec spec) {
+    return spec.getUpdate().getFailureAction() == UpdateConfig.FailureAction.ROLLBACK
+        || spec.getAnnotations().containsLabels(RolloutPolicy.CANARY)
+        || spec.getAnnotations().containsLabels(RolloutPolicy.UPDATE);
+  }
+
+  private static ServiceSpec labelled(ServiceSpec spec) {
+    return spec.toBuilder().setAnnotations(spec.getAnnotations().toBuilder().putLabels(LABEL, "true")).build();
+  }
+}
