@@ -7,6 +7,7 @@ import io.swarmd.agent.dispatch.DispatcherClient;
 import io.swarmd.agent.dispatch.DispatcherConnections;
 import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.agent.logs.LogPublishing;
+import io.swarmd.agent.logs.SavedLogs;
 import io.swarmd.agent.network.NetworkListener;
 import io.swarmd.agent.session.NodeNews;
 import io.swarmd.agent.session.SessionLoop;
@@ -107,7 +108,8 @@ public final class Agent implements AutoCloseable {
     this.space = new DiskSpaceFailures(environment);
     this.sessionLoop = environment.newLoop("agent-session");
     this.workerLoop = environment.newLoop("agent-worker");
-    this.logs = new LogPublishing(environment);
+    Optional<SavedLogs> saved = features.savedLogs().map(directory -> new SavedLogs(environment, directory));
+    this.logs = new LogPublishing(environment, saved);
     this.connections = new TaskConnections(features.connections(), features::handler);
     this.session = new SessionLoop(
         sessionLoop, environment, settings.times(), features.connections(), this::describe, new SessionEvents());
@@ -128,6 +130,7 @@ public final class Agent implements AutoCloseable {
         () -> session.<ReportUsageResponse>call((client, answer) -> client.reportUsage(report, answer)), sessionLoop)
         .thenCompose(answer -> answer));
     worker.watch(TaskWatcher.both(TaskWatcher.both(logs, this.connections), usage));
+    saved.ifPresent(kept -> worker.saveLogs(kept::save));
     worker.useStorage(storage, volume ->
         CompletableFuture.supplyAsync(() -> session.report(volume), sessionLoop).thenCompose(heard -> heard));
     features.setAttachments(attachments());

@@ -6,6 +6,7 @@ import io.swarmd.agent.dispatch.ManagerRpc;
 import io.swarmd.agent.network.Attachments;
 import io.swarmd.agent.network.NetworkListener;
 import io.swarmd.api.v1.OpenConnection.ToCase;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +29,7 @@ public final class NodeFeatures {
       }));
   private final CompletableFuture<Attachments> attachments = new CompletableFuture<>();
   private volatile Optional<NetworkListener> networks = Optional.empty();
+  private volatile Optional<Path> savedLogs = Optional.empty();
 
   public NodeFeatures(DispatcherConnections managers) {
     this.managers = managers;
@@ -46,6 +48,15 @@ public final class NodeFeatures {
   /** Sets the listener for network updates. It must be set before the node is first described, or it misses the full state. */
   public void onNetworks(NetworkListener listener) {
     networks = Optional.of(listener);
+  }
+
+  /** Has the agent keep the logs of removed tasks in a directory. Call this before the agent is created. */
+  public void saveLogsIn(Path directory) {
+    savedLogs = Optional.of(directory);
+  }
+
+  Optional<Path> savedLogs() {
+    return savedLogs;
   }
 
   /** Runs the action as soon as there is an agent, before any task runs. */

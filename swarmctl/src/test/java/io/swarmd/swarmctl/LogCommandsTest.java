@@ -10,6 +10,7 @@ import io.swarmd.api.LogStream;
 import io.swarmd.api.LogSubscriptionOptions;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
+import io.swarmd.api.NodeRole;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
@@ -211,5 +212,29 @@ class LogCommandsTest {
     logs.sends(Status.UNAVAILABLE.withDescription("no leader"));
     line.fails("failed receiving stream message: no leader", "service", "logs", "web");
     assertThat(logs.requests).hasSize(1);
+  }
+
+  @Test
+  void pastLogsAreAskedForByNameAndNameTheirTasks() {
+    LogMessage.Builder saved = out(9, 1, "bye").toBuilder();
+    saved.getContextBuilder().setTaskName("gone.1");
+    logs.sends(Status.OK, saved.build(), out(1, 2, "hello"));
+
+    assertThat(line.shows("service", "logs", "--past", "gone", "service-1")).isEqualTo("gone.1@vm❯ bye\nweb.1@vm❯ hello\n");
+    assertThat(logs.requests.getLast().getPast().getServiceNamesList()).containsExactly("gone", "web");
+    assertThat(logs.requests.getLast().getSelector().getServiceIdsList()).containsExactly("service-1");
+    line.fails("typo does not exist, and no node has saved such lines of it", "stack", "logs", "--past", "typo");
+  }
+
+  @Test
+  void aLeaderOfAnEarlierReleaseIsNotAskedForPastLogs() {
+    Node.Builder leader = line.control.nodes.removeFirst().toBuilder();
+    leader.getDescriptionBuilder().setCanManage(true).setKnowsTeams(true);
+    leader.getManagerStatusBuilder().setLeader(true);
+    leader.getSpecBuilder().setDesiredRole(NodeRole.MANAGER);
+    line.control.nodes.add(leader.setRole(NodeRole.MANAGER).build());
+
+    line.fails("--past needs a newer swarmd on all managers: upgrade vm (f56c90f0) first (if one no longer exists, remove it)",
+        "service", "logs", "--past", "web");
   }
 }

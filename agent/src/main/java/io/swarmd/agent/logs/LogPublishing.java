@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,10 +29,12 @@ public final class LogPublishing implements TaskWatcher, AutoCloseable {
 
   private final Environment environment;
   private final EventLoop loop;
+  private final Optional<SavedLogs> saved;
   private final Map<String, LoggedTask> tasks = new LinkedHashMap<>();
   private final Map<String, SubscriptionPublisher> publishers = new HashMap<>();
 
-  public LogPublishing(Environment environment) {
+  public LogPublishing(Environment environment, Optional<SavedLogs> saved) {
+    this.saved = saved;
     this.environment = environment;
     this.loop = environment.newLoop("agent-logs");
   }
@@ -63,7 +66,7 @@ public final class LogPublishing implements TaskWatcher, AutoCloseable {
       SubscriptionPublisher opened = new SubscriptionPublisher(
           environment, loop, client, message, () -> publishers.remove(message.getId()));
       publishers.put(message.getId(), opened);
-      opened.begin(List.copyOf(tasks.values()));
+      opened.begin(tasks.values(), saved);
     } catch (IllegalArgumentException refused) {
       log.warn("log subscription {} is ignored: {}", message.getId(), refused.getMessage());
     }
@@ -96,5 +99,6 @@ public final class LogPublishing implements TaskWatcher, AutoCloseable {
   public void close() {
     sessionEnded();
     loop.execute(loop::close);
+    saved.ifPresent(SavedLogs::close);
   }
 }

@@ -7,11 +7,14 @@ import io.swarmd.api.PublishLogsMessage;
 import io.swarmd.api.SubscriptionMessage;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.model.log.PastTasks;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Sends the output of this node's tasks for one subscription (dispatch sheet, 3.8). Without {@code follow}, it sends all lines
@@ -33,6 +36,7 @@ final class SubscriptionPublisher implements TaskReading.Receiver {
   private final DispatcherClient.LogCall call;
   private final Map<String, TaskReading> readings = new HashMap<>();
   private final Deque<Waiting> waiting = new ArrayDeque<>();
+  private Optional<History> history = Optional.empty();
   private int reading;
   private boolean over;
 
@@ -50,19 +54,60 @@ final class SubscriptionPublisher implements TaskReading.Receiver {
     this.call = client.publishLogs(() -> loop.execute(this::pump), () -> loop.execute(this::callEnded));
   }
 
-  void begin(Collection<LoggedTask> tasks) {
+  /** @param tasks a live view of the node's tasks */
+  void begin(Collection<LoggedTask> tasks, Optional<SavedLogs> saved) {
+    history = saved.filter(_ -> subscription.hasPast()).map(logs -> new History(logs, tasks));
     tasks.forEach(this::offer);
     pump();
   }
 
+  /** Reads saved logs one after another, because there may be thousands. The node's tasks follow them. */
+  private final class History {
+
+    private final SavedLogs saved;
+    private final Collection<LoggedTask> present;
+    private final Deque<LoggedTask> unread = new ArrayDeque<>();
+
+    History(SavedLogs saved, Collection<LoggedTask> present) {
+      this.saved = saved;
+      this.present = present;
+    }
+
+    void next() {
+      if (!unread.isEmpty()) {
+        read(unread.poll());
+        return;
+      }
+      // The list is read again at its end, as tasks may have been removed meanwhile.
+      reading++;
+      saved.list().thenAcceptAsync(this::take, loop);
+    }
+
+    /** Only names select saved logs: a service's id would show a team what its earlier owner ran. */
+    private void take(List<LoggedTask> all) {
+      reading--;
+      all.stream().filter(log -> PastTasks.selects(subscription.getPast(), log.task()))
+          .filter(log -> !readings.containsKey(log.task().getId())).forEach(unread::add);
+      if (unread.isEmpty()) {
+        history = Optional.empty();
+        present.forEach(SubscriptionPublisher.this::offer);
+      }
+      pump();
+    }
+  }
+
   /** Starts reading a task if the subscription selects it and does not read it yet. */
   void offer(LoggedTask task) {
-    if (!over && task.isIn(subscription.getSelector()) && !readings.containsKey(task.task().getId())) {
-      TaskReading begun = new TaskReading(environment, loop, task.context(), this);
-      readings.put(task.task().getId(), begun);
-      reading++;
-      begun.begin(task, options);
+    if (!over && history.isEmpty() && task.isIn(subscription) && !readings.containsKey(task.task().getId())) {
+      read(task);
     }
+  }
+
+  private void read(LoggedTask task) {
+    TaskReading begun = new TaskReading(environment, loop, task.context(subscription.hasPast()), this);
+    readings.put(task.task().getId(), begun);
+    reading++;
+    begun.begin(task, options);
   }
 
   boolean follows() {
@@ -86,6 +131,9 @@ final class SubscriptionPublisher implements TaskReading.Receiver {
   private void pump() {
     while (!over && !waiting.isEmpty() && call.ready()) {
       call.send(batch());
+    }
+    if (!over && reading == 0 && waiting.isEmpty()) {
+      history.ifPresent(History::next);
     }
     if (!over && !follows() && reading == 0 && waiting.isEmpty()) {
       call.send(message().setClose(true).build());

@@ -1,6 +1,7 @@
 package io.swarmd.agent.worker;
 
 import io.swarmd.agent.exec.TaskController;
+import io.swarmd.agent.exec.TaskLogs;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
@@ -179,10 +180,19 @@ final class TaskRunner {
    * Removes the task and its data. The result completes after the first attempt. Failed attempts are repeated, with growing
    * delays, until one succeeds (dispatch sheet, 3.5.6).
    */
-  CompletableFuture<Void> remove() {
+  CompletableFuture<Void> remove(Optional<Worker.LogSaver> saver) {
     closed = true;
     cancelCall();
-    return tryRemoval(context.retryPause());
+    Optional<TaskLogs> logs = saver.isPresent() && TaskStates.mayHaveOutput(task) ? controller.logs() : Optional.empty();
+    if (logs.isEmpty()) {
+      return tryRemoval(context.retryPause());
+    }
+    // A task that still runs is stopped first, so that its last lines are saved too.
+    Task removed = task;
+    CompletableFuture<Void> ended =
+        TaskStates.terminal(task) ? CompletableFuture.completedFuture(null) : callSafely(Operation.SHUTDOWN);
+    return ended.exceptionally(_ -> null).thenCompose(_ -> saver.orElseThrow().save(removed, logs.get()))
+        .thenComposeAsync(_ -> tryRemoval(context.retryPause()), context.loop());
   }
 
   private CompletableFuture<Void> tryRemoval(Duration pause) {

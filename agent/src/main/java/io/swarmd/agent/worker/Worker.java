@@ -5,6 +5,7 @@ import io.swarmd.agent.exec.MountedVolume;
 import io.swarmd.agent.exec.TaskController;
 import io.swarmd.agent.exec.TaskDependencies;
 import io.swarmd.agent.exec.TaskExecutor;
+import io.swarmd.agent.exec.TaskLogs;
 import io.swarmd.agent.volume.NodeVolumes;
 import io.swarmd.api.Config;
 import io.swarmd.api.ConfigReference;
@@ -58,6 +59,7 @@ public final class Worker {
   private final Map<String, TaskStatus> unresolved = new HashMap<>();
   private final Set<CompletableFuture<Void>> removals = new HashSet<>();
   private TaskWatcher watcher = TaskWatcher.NONE;
+  private Optional<LogSaver> logSaver = Optional.empty();
   private NodeVolumes volumes;
   private boolean leaving;
   private boolean failed;
@@ -93,6 +95,16 @@ public final class Worker {
   public void useStorage(NodeStorage storage, Function<VolumeStatusUpdate, CompletableFuture<Void>> report) {
     volumes = new NodeVolumes(storage, new NodeVolumes.Context(
         loop, work -> loop.execute(() -> guarded(work)), database, dependencies::findSecret, report));
+  }
+
+  /** Saves the log of a task that has ended, before the task is removed. */
+  public interface LogSaver {
+    CompletableFuture<Void> save(Task task, TaskLogs logs);
+  }
+
+  /** Has logs outlive their tasks. */
+  public void saveLogs(LogSaver saver) {
+    logSaver = Optional.of(saver);
   }
 
   /** Sets the watcher; call this before any task is added. */
@@ -211,7 +223,7 @@ public final class Worker {
       return;
     }
     watcher.removed(taskId);
-    CompletableFuture<Void> removal = runner.remove();
+    CompletableFuture<Void> removal = runner.remove(logSaver);
     if (removal.isDone()) {
       volumes.removed(taskId);
     } else {
@@ -264,6 +276,7 @@ public final class Worker {
 
   /** Removes all tasks for good. Completes when none of them runs. */
   public CompletableFuture<Void> leave() {
+    logSaver = Optional.empty();
     apply(Assigned.none());
     leaving = true;
     return CompletableFuture.allOf(removals.toArray(CompletableFuture[]::new))

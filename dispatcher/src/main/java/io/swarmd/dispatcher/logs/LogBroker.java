@@ -1,6 +1,5 @@
 package io.swarmd.dispatcher.logs;
 
-import io.swarmd.api.LogSelector;
 import io.swarmd.api.Node;
 import io.swarmd.api.PublishLogsMessage;
 import io.swarmd.api.Service;
@@ -15,6 +14,7 @@ import io.swarmd.dispatcher.stream.StreamHandle;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.id.ObjectId;
+import io.swarmd.model.node.NodeName;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
@@ -80,8 +80,7 @@ public final class LogBroker implements AutoCloseable {
   }
 
   private void accept(SubscribeLogsRequest request, Outlet<SubscribeLogsMessage> outlet, StreamHandle handle) {
-    Optional<LogSelector> selector = request.hasSelector() ? Optional.of(request.getSelector()) : Optional.empty();
-    Selection selection = Selection.of(selector, request.getOptions().getFollow());
+    Selection selection = Selection.of(request);
     if (request.getOptions().getTail() > 0) {
       throw new Refusal(Refusal.Reason.INVALID_REQUEST, "tail must not be positive: no node counts from the first "
           + "line; 0 asks for all lines, -n for the last n-1");
@@ -93,10 +92,14 @@ public final class LogBroker implements AutoCloseable {
       return;
     }
     LogSubscription subscription = new LogSubscription(
-        new LogSubscription.BrokerContext(environment, loop, limits), ObjectId.next(environment.random()), selection,
-        request, outlet);
+        new LogSubscription.BrokerContext(environment, loop, limits, this::nodeName), ObjectId.next(environment.random()),
+        selection, request, outlet);
     handle.bind(subscription::pump, () -> completion.readerGone(subscription));
     begin(subscription);
+  }
+
+  private String nodeName(String id) {
+    return NodeName.of(store.view().get(Table.NODE, id), id);
   }
 
   private void begin(LogSubscription subscription) {

@@ -9,6 +9,7 @@ import io.swarmd.api.LogSubscriptionOptions;
 import io.swarmd.api.SubscribeLogsMessage;
 import io.swarmd.api.SubscribeLogsRequest;
 import io.swarmd.api.SubscriptionMessage;
+import io.swarmd.api.v1.PastLogs;
 import io.swarmd.dispatcher.stream.Outlet;
 import io.swarmd.dispatcher.stream.Refusal;
 import io.swarmd.loop.Environment;
@@ -25,6 +26,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /**
  * The subscription of one reader: its selection, the nodes that have the lines, and the lines that wait to be read. Without
@@ -34,12 +36,13 @@ import java.util.Set;
 final class LogSubscription {
 
   /** The parts of the broker that a subscription uses. */
-  record BrokerContext(Environment environment, EventLoop loop, LogLimits limits) {}
+  record BrokerContext(Environment environment, EventLoop loop, LogLimits limits, UnaryOperator<String> nodeName) {}
 
   private final BrokerContext context;
   private final String id;
   private final LogSelector selector;
   private final LogSubscriptionOptions options;
+  private final PastLogs past;
   private final Selection selection;
   private final Outlet<SubscribeLogsMessage> outlet;
   private final Instant begun;
@@ -62,6 +65,7 @@ final class LogSubscription {
     this.selection = selection;
     this.selector = request.getSelector();
     this.options = request.getOptions();
+    this.past = request.getPast();
     this.outlet = outlet;
     this.begun = context.environment.now();
     this.queue = new LineQueue(context.limits);
@@ -103,7 +107,8 @@ final class LogSubscription {
   /** The message that asks a node for its lines. Options are always set, because SwarmKit's agents crash without them (3.8.5). */
   SubscriptionMessage opening(String nodeId) {
     LogSubscriptionOptions asked = nodes.get(nodeId).ask(options, begun, context.environment.now());
-    return SubscriptionMessage.newBuilder().setId(id).setSelector(selector).setOptions(asked).build();
+    SubscriptionMessage.Builder opening = SubscriptionMessage.newBuilder().setId(id).setSelector(selector).setOptions(asked);
+    return (selection.past() ? opening.setPast(past) : opening).build();
   }
 
   SubscriptionMessage closing() {
@@ -156,7 +161,7 @@ final class LogSubscription {
   void lost(String nodeId, String problem) {
     if (!follows() && awaits(nodeId)) {
       nodes.get(nodeId).finish();
-      problems.add("node " + nodeId + " " + problem);
+      problems.add("node " + context.nodeName.apply(nodeId) + " " + problem);
     }
   }
 

@@ -3,22 +3,25 @@ package io.swarmd.dispatcher.logs;
 import io.swarmd.api.LogSelector;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
+import io.swarmd.api.SubscribeLogsRequest;
 import io.swarmd.api.Task;
 import io.swarmd.dispatcher.stream.Refusal;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.LinkedHashSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /**
  * The tasks whose output a reader selects: the named tasks, all tasks of the named services, and all tasks on the named nodes
  * (dispatch sheet, 7.1 and 7.2). Pure.
+ *
+ * @param past whether tasks are also selected by names, which any node may know
  */
-record Selection(Set<String> services, Set<String> tasks, Set<String> nodes, boolean follow) {
+record Selection(Set<String> services, Set<String> tasks, Set<String> nodes, boolean follow, boolean past) {
 
   /**
    * The nodes that have the output.
@@ -28,12 +31,16 @@ record Selection(Set<String> services, Set<String> tasks, Set<String> nodes, boo
   record Targets(Set<String> nodes, Set<String> unscheduled) {}
 
   /** @throws Refusal if nothing is selected */
-  static Selection of(Optional<LogSelector> selector, boolean follow) {
-    LogSelector wanted = selector.orElseThrow(
-        () -> new Refusal(Refusal.Reason.INVALID_REQUEST, "log selector must be provided"));
+  static Selection of(SubscribeLogsRequest request) {
+    boolean past = request.getPast().getServiceNamesCount() + request.getPast().getStacksCount() > 0;
+    if (!request.hasSelector() && !past) {
+      throw new Refusal(Refusal.Reason.INVALID_REQUEST, "log selector must be provided");
+    }
+    LogSelector wanted = request.getSelector();
     Selection selection = new Selection(new LinkedHashSet<>(wanted.getServiceIdsList()),
-        new LinkedHashSet<>(wanted.getTaskIdsList()), new LinkedHashSet<>(wanted.getNodeIdsList()), follow);
-    if (selection.services.isEmpty() && selection.tasks.isEmpty() && selection.nodes.isEmpty()) {
+        new LinkedHashSet<>(wanted.getTaskIdsList()), new LinkedHashSet<>(wanted.getNodeIdsList()),
+        request.getOptions().getFollow(), past);
+    if (selection.services.isEmpty() && selection.tasks.isEmpty() && selection.nodes.isEmpty() && !past) {
       throw new Refusal(Refusal.Reason.INVALID_REQUEST, "log selector must not be empty");
     }
     return selection;
@@ -45,6 +52,9 @@ record Selection(Set<String> services, Set<String> tasks, Set<String> nodes, boo
     services.stream().flatMap(id -> view.find(Index.TASK_BY_SERVICE, id).stream())
         .filter(task -> follow || TaskStates.mayHaveOutput(task))
         .forEach(task -> add(task, view, targets));
+    if (past) {
+      view.all(Table.NODE).stream().filter(Selection::savesLogs).map(Node::getId).sorted().forEach(targets.nodes::add);
+    }
     return targets;
   }
 
@@ -59,6 +69,10 @@ record Selection(Set<String> services, Set<String> tasks, Set<String> nodes, boo
     } else if (view.get(Table.NODE, task.getNodeId()).isPresent()) {
       targets.nodes.add(task.getNodeId());
     }
+  }
+
+  private static boolean savesLogs(Node node) {
+    return Release.of(node.getDescription()).filter(release -> !release.isBefore(Release.FOURTH)).isPresent();
   }
 
   /** Whether a selected task may still write. A service can get new tasks; an ended task stays ended. */

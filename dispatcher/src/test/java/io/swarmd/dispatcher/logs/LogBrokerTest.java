@@ -7,15 +7,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.LogSelector;
 import io.swarmd.api.LogSubscriptionOptions;
+import io.swarmd.api.NodeDescription;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.PublishLogsMessage;
 import io.swarmd.api.SubscribeLogsRequest;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.PastLogs;
 import io.swarmd.dispatcher.Samples;
 import io.swarmd.dispatcher.logs.BrokerFixture.Listening;
 import io.swarmd.dispatcher.logs.BrokerFixture.Publishing;
 import io.swarmd.dispatcher.logs.BrokerFixture.Reader;
 import io.swarmd.dispatcher.stream.Refusal;
+import io.swarmd.model.release.Release;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -296,5 +299,24 @@ class LogBrokerTest {
     fixture.environment.runDue();
     assertThat(node.closings()).hasSize(1);
     assertThat(publishing.completed).isTrue();
+  }
+
+  @Test
+  void forPastLogsAllNodesThatSaveThemAreAskedAndNamedIfTheyAreDown() {
+    NodeDescription.Builder saving = NodeDescription.newBuilder().setCanManage(true).setRelease(Release.FOURTH.number());
+    fixture.nodes("engine");
+    fixture.commit(Samples.node("up", NodeStatus.State.READY).toBuilder().setDescription(saving).build(),
+        Samples.node("down", NodeStatus.State.DOWN).toBuilder().setDescription(saving.setHostname("w2")).build());
+    Listening engine = fixture.listen("engine");
+    Listening up = fixture.listen("up");
+    PastLogs past = PastLogs.newBuilder().addStacks("removed").build();
+
+    Reader reader = fixture.read(SubscribeLogsRequest.newBuilder().setPast(past).build());
+    fixture.publish(up).line("gone", "last words").close();
+
+    assertThat(up.openings().getFirst().getPast()).isEqualTo(past);
+    assertThat(engine.openings()).isEmpty();
+    assertThat(reader.lines()).containsExactly("last words");
+    assertThat(reader.outlet().text().orElseThrow()).endsWith("reasons: node w2 is not available");
   }
 }

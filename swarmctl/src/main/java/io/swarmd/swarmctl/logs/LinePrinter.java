@@ -62,7 +62,7 @@ final class LinePrinter {
       put(object, "timestamp", Times.exact(line.getTimestamp()));
     }
     put(object, "stream", line.getStream() == LogStream.LOG_STREAM_STDERR ? "stderr" : "stdout");
-    names.slot(line.getContext().getTaskId()).ifPresent(slot -> put(object, "task", slot));
+    names.slot(line.getContext()).ifPresent(slot -> put(object, "task", slot));
     put(object, "node", names.node(line.getContext().getNodeId()));
     put(object, "taskId", line.getContext().getTaskId());
     put(object, "serviceId", line.getContext().getServiceId());

@@ -1,27 +1,35 @@
 package io.swarmd.swarmctl.logs;
 
 import io.swarmd.api.ListTasksRequest;
-import io.swarmd.api.LogSelector;
-import io.swarmd.api.LogSubscriptionOptions;
+import io.swarmd.api.Service;
+import io.swarmd.api.SubscribeLogsRequest;
 import io.swarmd.api.Task;
+import io.swarmd.model.release.Need;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.lookup.Objects;
+import io.swarmd.swarmctl.service.LeaderRelease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
-/** The commands that show logs. The argument is a service, or else a task. */
+/** The commands that show the logs of stacks, services and tasks. */
 public final class LogCommands {
+
+  private static final List<Flag> WITH_PAST = Flag.together(ReadingOptions.ALL, List.of(ReadingOptions.PAST));
 
   private LogCommands() {}
 
+  /** An argument is a service, or else a task. */
   public static Command ofServices() {
     return Command.of("logs", "Show the output of services", "<service ID>...",
-        ArgumentRule.some("missing service IDs"), ReadingOptions.ALL, LogCommands::services).alias("log");
+        ArgumentRule.some("missing service IDs"), WITH_PAST, LogCommands::services).alias("log");
   }
 
   public static Command ofTasks() {
@@ -29,23 +37,58 @@ public final class LogCommands {
         ReadingOptions.ALL, LogCommands::tasks).alias("log");
   }
 
+  /** @param present returns the services of a stack, and throws if there are none */
+  public static Command ofStacks(BiFunction<Invocation, String, List<Service>> present) {
+    return Command.of("logs", "Show the output of all services of a stack", "<stack>",
+        ArgumentRule.one("stack missing", "logs command takes exactly 1 argument"), WITH_PAST, in -> stack(in, present))
+        .alias("log");
+  }
+
+  private static void stack(Invocation in, BiFunction<Invocation, String, List<Service>> present) {
+    SubscribeLogsRequest.Builder request = request(in);
+    if (asksForPast(in)) {
+      request.getPastBuilder().addStacks(in.argument());
+    }
+    try {
+      present.apply(in, in.argument()).forEach(service -> request.getSelectorBuilder().addServiceIds(service.getId()));
+    } catch (CommandException noStack) {
+      if (!request.hasPast()) {
+        throw noStack;
+      }
+    }
+    read(in, request.build(), List.of());
+  }
+
   private static void services(Invocation in) {
-    LogSubscriptionOptions options = ReadingOptions.of(in);
-    LogSelector.Builder selector = LogSelector.newBuilder();
+    SubscribeLogsRequest.Builder request = request(in);
+    boolean past = asksForPast(in);
     List<Task> tasks = new ArrayList<>();
     for (String typed : in.arguments()) {
       try {
-        selector.addServiceIds(Objects.service(in.control(), typed).getId());
+        Service service = Objects.service(in.control(), typed);
+        request.getSelectorBuilder().addServiceIds(service.getId());
+        if (past) {
+          request.getPastBuilder().addServiceNames(service.getSpec().getAnnotations().getName());
+        }
       } catch (CommandException noService) {
-        tasks.add(task(in, typed).orElseThrow(() -> noService));
-        selector.addTaskIds(tasks.getLast().getId());
+        if (past) {
+          request.getPastBuilder().addServiceNames(typed);
+        } else {
+          tasks.add(task(in, typed).orElseThrow(() -> noService));
+          request.getSelectorBuilder().addTaskIds(tasks.getLast().getId());
+        }
       }
     }
-    if (selector.getServiceIdsCount() > 0) {
-      tasks.addAll(in.control().listTasks(ListTasksRequest.newBuilder().setFilters(ListTasksRequest.Filters.newBuilder()
-          .addAllServiceIds(selector.getServiceIdsList())).build()).getTasksList());
+    read(in, request.build(), tasks);
+  }
+
+  /** A leader of an earlier release would ignore the flag. */
+  private static boolean asksForPast(Invocation in) {
+    boolean asks = in.on(ReadingOptions.PAST.name());
+    if (asks) {
+      LeaderRelease.check(in, new Need(Release.FOURTH, ReadingOptions.PAST.name()));
     }
-    read(in, selector.build(), options, tasks);
+    return asks;
   }
 
   private static Optional<Task> task(Invocation in, String typed) {
@@ -57,17 +100,31 @@ public final class LogCommands {
   }
 
   private static void tasks(Invocation in) {
-    LogSubscriptionOptions options = ReadingOptions.of(in);
+    SubscribeLogsRequest.Builder request = request(in);
     List<Task> tasks = in.arguments().stream().map(typed -> Objects.task(in, typed)).toList();
-    read(in, LogSelector.newBuilder().addAllTaskIds(tasks.stream().map(Task::getId).toList()).build(), options, tasks);
+    tasks.forEach(task -> request.getSelectorBuilder().addTaskIds(task.getId()));
+    read(in, request.build(), tasks);
   }
 
-  private static void read(Invocation in, LogSelector selector, LogSubscriptionOptions options, List<Task> tasks) {
-    long lines = new LogReader(in, selector, options, new LinePrinter(in, new TaskNames(in, tasks))).run();
-    boolean noneRan = tasks.stream().noneMatch(TaskStates::mayHaveOutput);
-    if (lines == 0 && noneRan) {
-      in.err().println("swarmctl: there is nothing to read: no task of " + String.join(", ", in.arguments())
-          + " has run yet");
+  private static SubscribeLogsRequest.Builder request(Invocation in) {
+    return SubscribeLogsRequest.newBuilder().setOptions(ReadingOptions.of(in));
+  }
+
+  /** @param named the tasks that the request selects by their ids */
+  private static void read(Invocation in, SubscribeLogsRequest request, List<Task> named) {
+    List<String> services = request.getSelector().getServiceIdsList();
+    List<Task> tasks = new ArrayList<>(named);
+    if (!services.isEmpty()) {
+      tasks.addAll(in.control().listTasks(ListTasksRequest.newBuilder()
+          .setFilters(ListTasksRequest.Filters.newBuilder().addAllServiceIds(services)).build()).getTasksList());
+    }
+    long lines = new LogReader(in, request, new LinePrinter(in, new TaskNames(in, tasks))).run();
+    String typed = String.join(", ", in.arguments());
+    if (lines == 0 && request.hasPast() && services.isEmpty()) {
+      throw new CommandException(typed + " does not exist, and no node has saved such lines of it");
+    }
+    if (lines == 0 && tasks.stream().noneMatch(TaskStates::mayHaveOutput)) {
+      in.err().println("swarmctl: there is nothing to read: no task of " + typed + " has run yet");
     }
   }
 }

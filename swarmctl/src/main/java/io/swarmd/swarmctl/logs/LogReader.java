@@ -4,7 +4,6 @@ import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.swarmd.api.LogMessage;
-import io.swarmd.api.LogSelector;
 import io.swarmd.api.LogSubscriptionOptions;
 import io.swarmd.api.LogsGrpc;
 import io.swarmd.api.SubscribeLogsMessage;
@@ -45,7 +44,7 @@ final class LogReader {
       Status.Code.PERMISSION_DENIED, Status.Code.UNAUTHENTICATED, Status.Code.UNIMPLEMENTED);
 
   private final Invocation in;
-  private final LogSelector selector;
+  private final SubscribeLogsRequest request;
   private final LogSubscriptionOptions options;
   private final LinePrinter printer;
   private final MergeWindow window = new MergeWindow();
@@ -54,10 +53,10 @@ final class LogReader {
   private long lines;
   private long lastSign;
 
-  LogReader(Invocation in, LogSelector selector, LogSubscriptionOptions options, LinePrinter printer) {
+  LogReader(Invocation in, SubscribeLogsRequest request, LinePrinter printer) {
     this.in = in;
-    this.selector = selector;
-    this.options = options;
+    this.request = request;
+    this.options = request.getOptions();
     this.printer = printer;
     this.begun = in.now();
   }
@@ -87,8 +86,7 @@ final class LogReader {
 
   /** Reads one stream and returns its final status. */
   private Status read(LogSubscriptionOptions asked) {
-    LineFeed feed = LineFeed.open(
-        in.logs(), SubscribeLogsRequest.newBuilder().setSelector(selector).setOptions(asked).build());
+    LineFeed feed = LineFeed.open(in.logs(), request.toBuilder().setOptions(asked).build());
     Optional<Status> end = Optional.empty();
     long opened = in.nanos();
     try {

@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The flags of both log commands, as docker has them (control sheet, 18.2). */
+/** The flags of the log commands, as docker has them (control sheet, 18.2). */
 final class ReadingOptions {
 
   static final Flag FOLLOW = Flag.toggle("--follow", "-f", "go on showing what comes");
@@ -26,6 +26,7 @@ final class ReadingOptions {
   static final Flag NO_TRUNC = Flag.toggle("--no-trunc", "show the ids of tasks, and whole");
   static final Flag FORMAT =
       Flag.text(Output.FORMAT.name(), "table", "how to show it: table, or json for one object on each line");
+  static final Flag PAST = Flag.toggle("--past", "also show what nodes saved of removed tasks and services, for 7 days");
   static final List<Flag> ALL =
       List.of(FOLLOW, TAIL, SINCE, TIMESTAMPS, DETAILS, RAW, TASK_IDS, NO_TASK_IDS, NO_TRUNC, FORMAT);
 

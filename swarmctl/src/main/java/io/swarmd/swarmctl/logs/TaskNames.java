@@ -4,6 +4,7 @@ import io.grpc.StatusRuntimeException;
 import io.swarmd.api.GetTaskRequest;
 import io.swarmd.api.LogContext;
 import io.swarmd.api.Task;
+import io.swarmd.model.log.PastTasks;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.lookup.Names;
 import java.util.Collection;
@@ -28,24 +29,25 @@ final class TaskNames {
 
   /** Returns the task and its node: {@code web.1@host}; with the task's id if requested. */
   String source(LogContext context) {
-    return task(context.getTaskId()) + "@" + node(context.getNodeId());
+    return task(context) + "@" + node(context.getNodeId());
   }
 
   String node(String id) {
     return names.node(id);
   }
 
-  private String task(String id) {
+  private String task(LogContext context) {
+    String id = context.getTaskId();
     if (!in.resolveNames()) {
       return id;
     }
-    return slot(id).map(slot -> slot + shownId(id)).orElse(id);
+    return slot(context).map(slot -> slot + shownId(id)).orElse(id);
   }
 
   /** Returns service and slot; empty for an unknown task. */
-  Optional<String> slot(String taskId) {
-    return find(taskId).map(task ->
-        task.getServiceAnnotations().getName() + "." + Long.toUnsignedString(task.getSlot()));
+  Optional<String> slot(LogContext context) {
+    return context.getTaskName().isEmpty() ? find(context.getTaskId()).map(PastTasks::slotName)
+        : Optional.of(context.getTaskName());
   }
 
   private String shownId(String id) {

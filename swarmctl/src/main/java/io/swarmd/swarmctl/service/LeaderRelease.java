@@ -41,7 +41,7 @@ public final class LeaderRelease {
         Release.of(node.getDescription()).filter(its -> !its.isBefore(release)).isPresent());
   }
 
-  static void check(Invocation in, Need need) {
+  public static void check(Invocation in, Need need) {
     refusal(need, managers(in)).ifPresent(why -> {
       throw new CommandException(why);
     });

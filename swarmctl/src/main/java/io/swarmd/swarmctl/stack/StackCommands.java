@@ -16,6 +16,7 @@ import io.swarmd.swarmctl.command.Group;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Output;
 import io.swarmd.swarmctl.listing.Listing;
+import io.swarmd.swarmctl.logs.LogCommands;
 import io.swarmd.swarmctl.lookup.Lookup;
 import io.swarmd.swarmctl.service.progress.Progress;
 import io.swarmd.swarmctl.service.progress.Replicas;
@@ -78,6 +79,7 @@ public final class StackCommands {
     return Group.of("stack", "Stack management",
         Command.of("ls", "List stacks", "", ArgumentRule.none("ls command takes no arguments"), STACKS.flags(),
             in -> STACKS.show(in, () -> stacks(in))).alias("list"),
+        LogCommands.ofStacks(StackCommands::present),
         TaskHistory.command("stack", "stack", StackCommands::addTasks),
         Command.of("services", "List the services of a stack", "<stack>",
             ArgumentRule.one("stack missing", "services command takes exactly 1 argument"), SERVICES.flags(),

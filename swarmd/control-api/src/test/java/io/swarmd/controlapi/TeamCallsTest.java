@@ -61,10 +61,12 @@ import io.swarmd.api.v1.EngineCall;
 import io.swarmd.api.v1.EngineHeader;
 import io.swarmd.api.v1.FromTask;
 import io.swarmd.api.v1.OpenConnection;
+import io.swarmd.api.v1.PastLogs;
 import io.swarmd.api.v1.PortRange;
 import io.swarmd.api.v1.ScheduledCommand;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.Team;
+import io.swarmd.api.v1.TeamStack;
 import io.swarmd.api.v1.ToTask;
 import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.HeldStreams.Answers;
@@ -461,6 +463,24 @@ class TeamCallsTest {
     assertThat(logs("alice", LogSelector.newBuilder().addServiceIds(shop.getId())).end).isEmpty();
     assertThat(connect("alice", port("s1")).end).isEmpty();
     assertThat(control.streams.received).hasSize(2);
+  }
+
+  @Test
+  void pastLogsAreLimitedToOwnStacksWhileTheyAreOwn() {
+    TeamStack ofPay = TeamStack.newBuilder().setTeam("pay").setStack("pay").build();
+    SubscribeLogsRequest request =
+        SubscribeLogsRequest.newBuilder().setPast(PastLogs.newBuilder().addStacks("pay").addOnlyOf(ofPay)).build();
+    Answers<SubscribeLogsMessage> answers = new Answers<>(new ArrayList<>());
+    LogsGrpc.newStub(as("alice").channel).subscribeLogs(request, answers);
+    settle();
+    assertThat(((SubscribeLogsRequest) control.streams.received.getFirst()).getPast().getOnlyOfList())
+        .containsExactly(TeamStack.newBuilder().setTeam("shop").setStack("shop").build());
+    assertThat(answers.end).isEmpty();
+
+    policy.getTeamsBuilder(0).setStacks(0, "other");
+    apply();
+
+    assertThat(answers.end).startsWith("PERMISSION_DENIED");
   }
 
   /** Sends the body in two parts; returns how the call ended, and what of the body went on to the node. */

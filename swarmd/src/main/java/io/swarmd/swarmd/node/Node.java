@@ -204,6 +204,7 @@ public final class Node implements AutoCloseable {
     if (!options.hostname.isEmpty()) {
       settings = settings.withHostname(options.hostname);
     }
+    features.saveLogsIn(directory.path().resolve("worker").resolve("logs"));
     RocksTaskDatabase tasks = RocksTaskDatabase.open(directory.path().resolve("worker").resolve("tasks"));
     try {
       return new Agent(environment, settings, features, executor, storage, tasks, news);

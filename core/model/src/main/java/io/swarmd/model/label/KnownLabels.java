@@ -17,6 +17,7 @@ import io.swarmd.model.engine.EngineApi;
 import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.label.Label.Target;
+import io.swarmd.model.log.PastTasks;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.placement.NodeRanking;
@@ -153,6 +154,7 @@ public final class KnownLabels {
       reported(DockerSocketMount.LABEL, "the socket that tasks get in place of Docker's"),
       reported(Sticky.COPIES_LABEL, "`true` if it can move volumes"),
       new Label(ShownTask.REMOVED_NODE, Target.TASK, "", "the name of its node, after that was removed"),
+      new Label(PastTasks.TEAM, Target.TASK, "", "the team that owned its service when it was created"),
       new Label(ATTACHMENT, Target.CONTAINER, "", "links a standalone container to its network attachment"),
       new Label(COPIED_FOR, Target.VOLUME, "", "the task that a moved volume was copied for"));
 

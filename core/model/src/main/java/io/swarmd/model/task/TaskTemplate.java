@@ -1,5 +1,6 @@
 package io.swarmd.model.task;
 
+import io.swarmd.api.Annotations;
 import io.swarmd.api.Driver;
 import io.swarmd.api.Endpoint;
 import io.swarmd.api.Service;
@@ -7,6 +8,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
+import io.swarmd.model.log.PastTasks;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.time.WireTime;
 import java.time.Instant;
@@ -74,7 +76,13 @@ public final class TaskTemplate {
     if (old.hasLogDriver()) {
       task.setLogDriver(old.getLogDriver());
     }
-    return new TaskTemplate(task.build());
+    TaskTemplate template = new TaskTemplate(task.build());
+    return Optional.ofNullable(old.getAnnotations().getLabelsMap().get(PastTasks.TEAM)).map(template::ofTeam).orElse(template);
+  }
+
+  /** The same for a service of a team. Its tasks name the team, because their logs outlive the service. */
+  public TaskTemplate ofTeam(String team) {
+    return new TaskTemplate(common.toBuilder().setAnnotations(Annotations.newBuilder().putLabels(PastTasks.TEAM, team)).build());
   }
 
   private static TaskStatus created(Instant now) {

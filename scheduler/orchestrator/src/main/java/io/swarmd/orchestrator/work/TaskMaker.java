@@ -10,6 +10,7 @@ import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskTemplate;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.access.Teams;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -26,7 +27,8 @@ public final class TaskMaker {
 
   /** The fields that all tasks of the service share. Create it once for many tasks. */
   public TaskTemplate template(Service service, StoreView view, Instant now) {
-    return TaskTemplate.of(service, clusterLogDriver(view), now);
+    TaskTemplate template = TaskTemplate.of(service, clusterLogDriver(view), now);
+    return Teams.of(service, view).map(team -> template.ofTeam(team.getName())).orElse(template);
   }
 
   public Task make(TaskTemplate template, Slot slot, TaskState desired) {

@@ -153,7 +153,8 @@ public final class AccessCheck implements ServerInterceptor {
         private final ExecRequest exec = new ExecRequest(user);
 
         @Override
-        public void onMessage(Q message) {
+        public void onMessage(Q sent) {
+          Q message = limited(sent);
           if (target.isEmpty() && (message instanceof SubscribeLogsRequest || message instanceof ToTask)) {
             target = Optional.of((Message) message);
             goesOn();
@@ -166,6 +167,12 @@ public final class AccessCheck implements ServerInterceptor {
           } else {
             super.onMessage(message);
           }
+        }
+
+        @SuppressWarnings("unchecked")
+        private Q limited(Q message) {
+          return message instanceof SubscribeLogsRequest logs
+              ? (Q) TaskTargets.limited(logs, policy.rightsOf(Optional.of(user), store.view())) : message;
         }
 
         @SuppressWarnings("unchecked")

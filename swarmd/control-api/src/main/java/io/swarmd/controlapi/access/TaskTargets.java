@@ -5,6 +5,7 @@ import io.swarmd.api.LogSelector;
 import io.swarmd.api.SubscribeLogsRequest;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.OpenConnection;
+import io.swarmd.api.v1.TeamStack;
 import io.swarmd.api.v1.ToTask;
 import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.call.ObjectNames;
@@ -14,6 +15,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.access.VisibleObjects;
+import java.util.List;
 
 /** Decides which tasks a team member may read the logs of, or connect to (teams sheet, 2.5). Pure. */
 final class TaskTargets {
@@ -32,9 +34,30 @@ final class TaskTargets {
   static void check(Message request, User user, Rights rights, StoreView view) {
     TaskTargets targets = new TaskTargets(user, rights, view);
     switch (request) {
-      case SubscribeLogsRequest logs -> targets.checkLogs(logs.getSelector());
+      case SubscribeLogsRequest logs -> {
+        targets.checkLogs(logs.getSelector());
+        checkPast(logs, user, rights);
+      }
       case ToTask first when first.hasOpen() -> targets.checkConnection(first.getOpen());
       default -> throw Refusal.invalidArgument("the first message must say what to connect to");
+    }
+  }
+
+  /** Limits a member's request for past logs to the stacks of the member's teams, whatever the request says about that. */
+  static SubscribeLogsRequest limited(SubscribeLogsRequest request, Rights rights) {
+    return !request.hasPast() || rights.admin() ? request
+        : request.toBuilder().setPast(request.getPast().toBuilder().clearOnlyOf().addAllOnlyOf(stacks(rights))).build();
+  }
+
+  private static List<TeamStack> stacks(Rights rights) {
+    return rights.teams().stream().flatMap(team -> team.getStacksList().stream()
+        .map(stack -> TeamStack.newBuilder().setTeam(team.getName()).setStack(stack).build())).toList();
+  }
+
+  private static void checkPast(SubscribeLogsRequest request, User user, Rights rights) {
+    List<TeamStack> limits = request.getPast().getOnlyOfList();
+    if (request.hasPast() && (limits.isEmpty() || !stacks(rights).containsAll(limits))) {
+      throw Refusal.denied(user, "read past logs of stacks of other teams: that is for admins");
     }
   }
 

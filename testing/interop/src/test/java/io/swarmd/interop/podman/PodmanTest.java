@@ -11,6 +11,7 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.interop.Swarm;
+import io.swarmd.interop.Swarmctl;
 import io.swarmd.interop.ToyDevices;
 import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.interop.stack.Restarts;
@@ -201,6 +202,24 @@ class PodmanTest {
       await(name + " is stopped once it was healthy").atMost(Swarm.PATIENCE).until(() -> swarm.swarm().tasks(name).stream()
           .anyMatch(task -> task.getStatus().getErr().contains("unhealthy container")));
     }
+  }
+
+  @Test
+  void logsOutliveTheirTasksOnEveryKindOfNode() {
+    String line = "trap 'echo last words >&2; exit' TERM; echo hello; sleep 10000 & wait";
+    List<String> nodes = List.of(FOUND, DOCKER, PLAIN);
+    nodes.forEach(node -> swarm.createFrom(node.equals(PLAIN) ? "host" : EngineImage.NAME, "gone_" + node, line, on(node),
+        "--label", "com.docker.stack.namespace=gone"));
+    nodes.forEach(node -> only("gone_" + node));
+    Swarmctl swarmctl = swarm.swarm().swarmctl();
+    await("all have begun").atMost(Swarm.PATIENCE).until(() -> swarmctl.shows("stack", "logs", "gone").lines().count() == 3);
+
+    swarmctl.shows("stack", "rm", "gone");
+    await("the tasks are removed").atMost(Swarm.PATIENCE).until(() -> nodes.stream().allMatch(node -> swarm.node(node).machine()
+        .run("bash", "-c", "zgrep -qa gone_ \"$0\"/worker/logs/*.gz", swarm.node(node).state().toString()).succeeded()));
+
+    assertThat(swarmctl.run("stack", "logs", "--past", "gone").text().lines()).containsExactlyInAnyOrderElementsOf(nodes.stream()
+        .flatMap(node -> Stream.of("hello", "last words").map(text -> "gone_" + node + ".1@" + node + "❯ " + text)).toList());
   }
 
   @Test
