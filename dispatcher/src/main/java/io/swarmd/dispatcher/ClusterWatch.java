@@ -9,7 +9,7 @@ import io.swarmd.api.Volume;
 import io.swarmd.dispatcher.session.HeartbeatPeriod;
 import io.swarmd.dispatcher.stream.Refusal;
 import io.swarmd.model.access.Policy;
-import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.sticky.DataHome;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.StoreView;
@@ -63,8 +63,8 @@ final class ClusterWatch implements Subscription.Watcher {
         case Node node -> nodeChanged(node.getId(), change);
         case Cluster cluster -> clusterChanged(cluster);
         case Resource resource when resource.getId().equals(Policy.ID) -> sessionUpdates.sendToAll();
-        case Resource resource when resource.getKind().equals(SlotHome.KIND) ->
-            SlotHome.of(change instanceof Change.Updated<?> updated ? (Resource) updated.old() : resource)
+        case Resource resource ->
+            DataHome.of(change instanceof Change.Updated<?> updated ? (Resource) updated.old() : resource)
                 .ifPresent(former -> downNodes.lookAgain(former.nodeId()));
         default -> { }
       }

@@ -86,7 +86,7 @@ class WireContractTest {
         PACKAGE + "UpdateServiceRequest.rollback_to",
         PACKAGE + "Service.scheduled_runs",
         PACKAGE + "Service.rollout", PACKAGE + "Task.task_set",
-        PACKAGE + "Task.copy_from_node_id", PACKAGE + "Cluster.user_ca",
+        PACKAGE + "Task.copy_from_node_id", PACKAGE + "Task.copy_mounts", PACKAGE + "Cluster.user_ca",
         PACKAGE + "Secret.former", PACKAGE + "Secret.still_to_replace",
         PACKAGE + "Config.former", PACKAGE + "Config.still_to_replace");
   }

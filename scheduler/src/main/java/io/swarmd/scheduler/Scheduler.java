@@ -221,7 +221,7 @@ public final class Scheduler implements ControlLoop {
       }
       case WAITING -> {
         forget(id);
-        if (!sticky.add(task)) {
+        if (!sticky.add(task, current)) {
           StickyTasks.asOrdinary(task, current).ifPresent(waiting::add);
         }
       }

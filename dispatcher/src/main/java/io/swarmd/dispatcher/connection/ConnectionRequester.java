@@ -42,7 +42,8 @@ final class ConnectionRequester {
   /** These kinds name a task. All others are calls to a node. */
   private static final Set<ToCase> TO_TASK = Set.of(ToCase.COMMAND, ToCase.PORT, ToCase.ENGINE, ToCase.PROBE);
   private static final Map<ToCase, String> SUBJECTS =
-      Map.of(ToCase.DRIVER, "CSI plugins", ToCase.IMAGE, "the images of a node", ToCase.VOLUME, "the volumes of a node");
+      Map.of(ToCase.DRIVER, "CSI plugins", ToCase.IMAGE, "the images of a node", ToCase.VOLUME, "the volumes of a node",
+          ToCase.LOCAL_VOLUMES, "the volumes of a node");
 
   private final Connections connections;
   private final Store store;

@@ -4,10 +4,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
-import io.swarmd.api.Resource;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.CheckOldCopyRequest;
@@ -23,17 +21,18 @@ import io.swarmd.dispatcher.image.OwnTask;
 import io.swarmd.identity.Caller;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.sticky.DataHome;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import java.util.List;
+import io.swarmd.store.home.Homes;
 import java.util.Objects;
-import java.util.Optional;
 
 /** The VolumeMoves service, on every manager. */
 public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBase {
@@ -81,20 +80,18 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
     if (!Sticky.copies(source)) {
       throw refusal("node " + name + ", which has it, has no swarmd that could send it");
     }
-    // The slot may just have been forgotten. What the source has must not get the id of the slot's next data.
-    Optional<Resource> home = view.get(Table.RESOURCE, SlotHome.id(task.getServiceId(), task.getSlot()));
-    if (!SlotHome.nodeWithData(home).equals(Optional.of(source.getId()))) {
-      throw waitsForNoCopy(task);
-    }
-    List<Mount> mounts = TaskTemplates.expand(SlotVolumes.named(task).toBuilder().setNodeId(source.getId()).build(),
-        source.getDescription()).getSpec().getContainer().getMountsList();
-    if (mount < 0 || mount >= mounts.size() || !SlotVolumes.moves(mounts.get(mount))) {
+    Task named = TaskTemplates.expand(SlotVolumes.named(task).toBuilder().setNodeId(source.getId()).build(),
+        source.getDescription());
+    if (mount < 0 || mount >= named.getSpec().getContainer().getMountsCount() || !SlotVolumes.copies(named, mount)) {
       throw Status.INVALID_ARGUMENT.withDescription("mount " + Integer.toUnsignedString(mount) + " is no volume that moves")
           .asRuntimeException();
     }
+    // The home may just have been forgotten. What the source has must not get the id of the next data.
+    String dataId = Homes.copiedData(task, task.getSpec().getContainer().getMounts(mount), view)
+        .orElseThrow(() -> waitsForNoCopy(task));
     return VolumeCall.newBuilder().setTaskId(task.getId()).setNodeName(name).setVolume(SlotVolume.newBuilder()
-        .setName(mounts.get(mount).getSource()).setServiceId(task.getServiceId()).setSlot(task.getSlot())
-        .setDataId(SlotHome.dataId(home.orElseThrow()))).build();
+        .setName(named.getSpec().getContainer().getMounts(mount).getSource()).setServiceId(task.getServiceId())
+        .setSlot(task.getSlot()).setDataId(dataId)).build();
   }
 
   private static StatusRuntimeException waitsForNoCopy(Task task) {
@@ -125,11 +122,17 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
    * made, its node never got this data.
    */
   static boolean isStoredElsewhere(SlotVolume volume, String nodeId, StoreView view) {
-    return SlotHome.nodeWithData(view.get(Table.RESOURCE, SlotHome.id(volume.getServiceId(), volume.getSlot()))
-            .filter(stored -> SlotHome.dataId(stored).equals(volume.getDataId())))
+    boolean byName = VolumeHome.isDataId(volume.getDataId());
+    String id = byName ? VolumeHome.id(volume.getName()) : SlotHome.id(volume.getServiceId(), volume.getSlot());
+    return view.get(Table.RESOURCE, id)
+        .filter(stored -> (byName ? VolumeHome.dataId(stored) : SlotHome.dataId(stored)).equals(volume.getDataId()))
+        .flatMap(DataHome::of).map(DataHome::nodeId)
         .filter(home -> !home.equals(nodeId)).flatMap(home -> view.get(Table.NODE, home))
         .filter(home -> home.getStatus().getState() == NodeStatus.State.READY).isPresent()
-        && view.find(Index.TASK_BY_SLOT, Index.slotKey(volume.getServiceId(), volume.getSlot(), "")).stream()
-            .noneMatch(task -> task.getNodeId().equals(nodeId) && !TaskStates.terminal(task));
+        // The volume may have got a home of its own since its slot left it here.
+        && Homes.named(volume.getName(), view).filter(home -> home.nodeId().equals(nodeId)).isEmpty()
+        && view.find(Index.TASK_BY_NODE, nodeId).stream().filter(task -> !TaskStates.terminal(task))
+            .noneMatch(task -> byName ? Homes.mountedBy(task).contains(volume.getName())
+                : task.getServiceId().equals(volume.getServiceId()) && task.getSlot() == volume.getSlot());
   }
 }

@@ -3,12 +3,12 @@ package io.swarmd.dispatcher.write;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.node.NodeFitness;
-import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.home.Homes;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,17 +30,12 @@ public final class Orphaning implements WriteRule<Orphaning.Lost> {
   public boolean write(Transaction transaction, String taskId, Lost lost) {
     Optional<Task> stored = transaction.get(Table.TASK, taskId);
     if (isDown(transaction, lost.nodeId())) {
-      stored.filter(task -> TaskStates.onAgent(task) && !holdsData(transaction, task))
+      // The next task with its data goes to the same node, and has to know when this one has really ended there.
+      stored.filter(task -> TaskStates.onAgent(task) && !Homes.isAtHome(task, transaction))
           .ifPresent(task -> transaction.update(Table.TASK,
               task.toBuilder().setStatus(task.getStatus().toBuilder().setState(TaskState.ORPHANED)).build()));
     }
     return stored.isPresent();
-  }
-
-  /** The next task of a sticky slot goes to the same node, and has to know when this one has really ended there. */
-  private static boolean holdsData(StoreView view, Task task) {
-    return SlotHome.nodeWithData(view.get(Table.RESOURCE, SlotHome.id(task.getServiceId(), task.getSlot())))
-        .filter(task.getNodeId()::equals).isPresent();
   }
 
   private static boolean isDown(StoreView view, String nodeId) {

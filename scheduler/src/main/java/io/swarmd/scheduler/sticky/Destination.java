@@ -5,26 +5,35 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.Team;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.Sticky;
-import io.swarmd.model.task.TaskStates;
 import io.swarmd.scheduler.filter.Filters;
 import io.swarmd.scheduler.filter.ReadyFilter;
 import io.swarmd.scheduler.host.Host;
 import io.swarmd.scheduler.volume.Volumes;
-import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 
-/** The node, if any, where a sticky slot's task may be placed now. Pure, and looks up by key only. */
+/** The node, if any, where a task that has a sticky slot or volumes with homes may be placed now. Pure, and looks up by key. */
 public sealed interface Destination {
 
   /** The node whose changes may change this; empty if there is none. */
   String nodeId();
 
-  /** To any node, as the slot has no data. */
+  /**
+   * What a task copies before it starts.
+   *
+   * @param mounts as in {@code Task.copy_mounts}
+   */
+  record Copy(String sourceId, List<Integer> mounts) {}
+
+  /** What the task has to copy; empty if its data is where it goes. */
+  default Optional<Copy> copy() {
+    return Optional.empty();
+  }
+
+  /** To any node, as it has no data yet. */
   record Anywhere() implements Destination {
     @Override
     public String nodeId() {
@@ -32,17 +41,17 @@ public sealed interface Destination {
     }
   }
 
-  /** To the node that has the data, if it fits there. */
-  record Home(SlotHome home) implements Destination {
-    @Override
-    public String nodeId() {
-      return home.nodeId();
-    }
+  /**
+   * To the node that has the data or is to get it, if it fits there.
+   *
+   * @param because ends "the node, which"
+   */
+  record Home(String nodeId, String because, Optional<Copy> copy) implements Destination {
 
     /** The task's error; empty if it fits. */
     public Optional<String> refusal(Task task, Host host, Volumes volumes, Optional<Team> team) {
       // Its own node need not be able to copy.
-      Filters filters = Filters.of(Sticky.STAY.in(task), volumes, team);
+      Filters filters = Filters.of((copy.isPresent() ? Sticky.MOVE : Sticky.STAY).in(task), volumes, team);
       int failed = filters.firstFailed(host);
       if (failed < 0) {
         return Optional.empty();
@@ -51,7 +60,7 @@ public sealed interface Destination {
       String why = !ReadyFilter.ready(host.node()) ? unready(host.node())
           : filters.explain(filters.reason(failed, host), 1).replace(" on 1 node", "")
               + (detail.isEmpty() || !filters.reason(failed, host).cause().isEmpty() ? "" : " (" + detail + ")");
-      return Optional.of(waitsFor(NodeName.of(host.node()), why));
+      return Optional.of(waitsFor(NodeName.of(host.node()), because, why));
     }
 
     private static String unready(Node node) {
@@ -59,18 +68,23 @@ public sealed interface Destination {
     }
   }
 
-  /** To another node than the drained one that has the data. */
-  record Away(SlotHome home) implements Destination {
+  /** To any other node than the drained one that has the data. */
+  record Away(Copy from) implements Destination {
     @Override
     public String nodeId() {
-      return home.nodeId();
+      return from.sourceId();
+    }
+
+    @Override
+    public Optional<Copy> copy() {
+      return Optional.of(from);
     }
   }
 
   /** Nowhere, as the node that has the data is not to be had. */
   record Absent(String nodeId, String error) implements Destination {}
 
-  /** Nowhere, until another task of the slot has stopped on this node. */
+  /** Nowhere, until another task with its data has stopped on this node, or has copied the data there. */
   record Occupied(String nodeId, String taskId) implements Destination {}
 
   static Sticky mode(Task task, StoreView view) {
@@ -79,37 +93,11 @@ public sealed interface Destination {
 
   /** @param task one without a node */
   static Destination of(Task task, Sticky mode, StoreView view) {
-    Collection<Task> slot = view.find(Index.TASK_BY_SLOT, Index.slotKey(task.getServiceId(), task.getSlot(), ""));
-    Destination free = SlotHome.present(view.get(Table.RESOURCE, SlotHome.id(task.getServiceId(), task.getSlot())), slot,
-        id -> view.get(Table.NODE, id)).filter(home -> !home.isForgotten())
-        .map(home -> from(home, view.get(Table.NODE, home.nodeId()), mode)).orElseGet(Anywhere::new);
-    return free instanceof Absent ? free : slot.stream().filter(other -> mayRun(other, view)).findFirst()
-        .<Destination>map(other -> new Occupied(other.getNodeId(), other.getId())).orElse(free);
-  }
-
-  private static Destination from(SlotHome home, Optional<Node> found, Sticky mode) {
-    if (found.isEmpty()) {
-      return new Absent(home.nodeId(), waitsFor(home.nodeName(), "it was removed from the swarm"));
-    }
-    Node node = found.get();
-    if (!NodeFitness.losesTasks(found)) {
-      return new Home(home);
-    }
-    if (!NodeFitness.down(node) && mode == Sticky.MOVE && Sticky.copies(node)) {
-      return new Away(home);
-    }
-    return new Absent(home.nodeId(), waitsFor(NodeName.of(node), NodeFitness.down(node) ? "it is down"
-        : mode == Sticky.MOVE ? "it is drained, and has no swarmd that could send the data" : "it is drained"));
-  }
-
-  /** What is to stop on a lost node has no data that counts, unless that node is the home. Then the slot waits for it anyway. */
-  private static boolean mayRun(Task task, StoreView view) {
-    return TaskStates.onAgent(task) && (TaskStates.wanted(task)
-        || view.get(Table.NODE, task.getNodeId()).filter(node -> !NodeFitness.down(node)).isPresent());
+    return new TaskData(task, mode, view).destination();
   }
 
   /** The node comes early, as the docker command line shows 30 characters. */
-  private static String waitsFor(String node, String why) {
-    return "waits for " + node + ", which has its data: " + why;
+  static String waitsFor(String node, String because, String why) {
+    return "waits for " + node + ", which " + because + ": " + why;
   }
 }

@@ -5,8 +5,11 @@ import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.Team;
+import io.swarmd.model.node.NodeName;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.scheduler.host.Host;
 import io.swarmd.scheduler.host.Hosts;
 import io.swarmd.scheduler.volume.Volumes;
@@ -14,6 +17,7 @@ import io.swarmd.store.Change;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.home.Homes;
 import io.swarmd.store.ordered.Multimaps;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,8 +29,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The tasks of sticky slots that wait for a node. Each is decided when it is added, and again when its slot or the node that it
- * depends on has changed.
+ * The tasks that wait for a node and have a sticky slot, or mount something that may have a home. Each is decided when it is
+ * added, and again when its slot, a home or a node that it depends on has changed.
  */
 public final class StickyTasks {
 
@@ -35,22 +39,19 @@ public final class StickyTasks {
 
     /** The task as it is assigned. */
     public Task placed(Task assigned) {
-      return destination instanceof Destination.Away away ? assigned.toBuilder().setCopyFromNodeId(away.nodeId()).build()
-          : assigned;
+      return destination.copy().map(copy ->
+          assigned.toBuilder().setCopyFromNodeId(copy.sourceId()).addAllCopyMounts(copy.mounts()).build()).orElse(assigned);
     }
 
-    /** Adds to the unit that assigns the task: nothing has changed meanwhile, and the slot's home is stored. */
+    /** Adds to the unit that assigns the task: nothing has changed meanwhile, and the homes are stored. */
     public Unit guard(Unit placement, Node chosen, StoreView view) {
+      List<VolumeHome> volumes = Homes.of(task, view);
       List<Unit.Write> writes = new ArrayList<>();
-      writes.add(new Unit.Require("the slot of task " + task.getId() + " has its data where it had, and no other task",
-          head -> Destination.mode(task, head) == mode && Destination.of(task, mode, head).equals(destination)));
+      writes.add(new Unit.Require("task " + task.getId() + " has its data where it had, and no other task is in its way",
+          head -> Destination.mode(task, head) == mode && Homes.of(task, head).equals(volumes)
+              && Destination.of(task, mode, head).equals(destination)));
       writes.addAll(placement.writes());
-      SlotHome home = destination instanceof Destination.Away away ? away.home()
-          : SlotHome.on(chosen, task.getServiceId(), task.getSlot());
-      Optional<Resource> stored = view.get(Table.RESOURCE, slotOf(task));
-      if (!SlotHome.nodeWithData(stored).equals(Optional.of(home.nodeId()))) {
-        writes.addAll(Unit.storing(home.resource(stored), SlotHome.EXTENSION, view));
-      }
+      writes.addAll(new TaskData(task, mode, view).storing(destination, chosen));
       return new Unit(placement.key(), writes);
     }
   }
@@ -73,8 +74,9 @@ public final class StickyTasks {
   private final Set<String> changedModes = new LinkedHashSet<>();
   private final Map<String, Task> tasks = new LinkedHashMap<>();
   private final Map<String, Decided> decided = new HashMap<>();
-  private final Map<String, Set<String>> bySlot = new HashMap<>();
-  private final Map<String, Set<String>> byNode = new HashMap<>();
+  /** The ids of resources, nodes and services, and the names of nodes, that each decision depends on. */
+  private final Map<String, Set<String>> dependencies = new HashMap<>();
+  private final Map<String, Set<String>> dependents = new HashMap<>();
   private final Set<String> changed = new LinkedHashSet<>();
   private long position;
   private long volumePosition;
@@ -87,13 +89,28 @@ public final class StickyTasks {
   /** Call this with every change. */
   public void take(Change<?> change) {
     switch (change.object()) {
-      case Service service ->
-          setMode(service.getId(), change instanceof Change.Deleted<?> ? Sticky.OFF : Sticky.of(service.getSpec()));
-      case Task task when !tasks.isEmpty() -> changed.addAll(bySlot.getOrDefault(slotOf(task), Set.of()));
-      case Resource resource -> changed.addAll(bySlot.getOrDefault(resource.getId(), Set.of()));
-      case Node node -> changed.addAll(byNode.getOrDefault(node.getId(), Set.of()));
+      case Service service -> {
+        setMode(service.getId(), change instanceof Change.Deleted<?> ? Sticky.OFF : Sticky.of(service.getSpec()));
+        touch(service.getId());
+      }
+      case Task task when !tasks.isEmpty() -> {
+        touch(slotOf(task));
+        // Only a task that ends or is to end gets out of the way of those that share its volumes.
+        if (change instanceof Change.Deleted<?> || TaskStates.terminal(task) || !TaskStates.wanted(task)) {
+          Homes.mountedBy(task).forEach(name -> touch(VolumeHome.id(name)));
+        }
+      }
+      case Resource resource -> touch(resource.getId());
+      case Node node -> {
+        touch(node.getId());
+        touch(NodeName.of(node));
+      }
       default -> { }
     }
+  }
+
+  private void touch(String key) {
+    changed.addAll(dependents.getOrDefault(key, Set.of()));
   }
 
   /** Call this before the first task is added. */
@@ -116,19 +133,19 @@ public final class StickyTasks {
     return services;
   }
 
-  /** Adds the task if its service is sticky, and returns whether it did. */
-  public boolean add(Task task) {
-    if (!modes.containsKey(task.getServiceId())) {
+  /** Adds the task if it may have data on a node, and returns whether it did. A volume may get its home while the task waits. */
+  public boolean add(Task task, StoreView view) {
+    if (!modes.containsKey(task.getServiceId())
+        && (Homes.mountedBy(task).isEmpty() || view.get(Table.SERVICE, task.getServiceId()).isEmpty())) {
       return false;
     }
     tasks.put(task.getId(), task);
-    put(bySlot, slotOf(task), task.getId());
     changed.add(task.getId());
     return true;
   }
 
   /**
-   * A waiting task whose service is not sticky, without the label that it may have from before. Empty if a sticky service was
+   * A waiting task whose service is not sticky, without the label that it may have from before. Empty if a service with homes was
    * removed: the task is about to go, too, and would start on the data of one that still runs.
    */
   public static Optional<Task> asOrdinary(Task task, StoreView view) {
@@ -136,14 +153,13 @@ public final class StickyTasks {
       return Optional.of(Sticky.OFF.in(task));
     }
     boolean wasSticky = Sticky.of(task.getServiceAnnotations()) != Sticky.OFF
-        || view.get(Table.RESOURCE, slotOf(task)).isPresent();
+        || view.get(Table.RESOURCE, slotOf(task)).isPresent() || !Homes.of(task, view).isEmpty();
     return wasSticky ? Optional.empty() : Optional.of(task);
   }
 
   public void remove(String taskId) {
     Task task = tasks.isEmpty() ? null : tasks.remove(taskId);
     if (task != null) {
-      Multimaps.remove(bySlot, slotOf(task), taskId);
       changed.remove(taskId);
       forgetDecision(taskId);
     }
@@ -158,7 +174,7 @@ public final class StickyTasks {
   public List<Decided> decide(StoreView view) {
     if (!tasks.isEmpty()) {
       hosts.since(position).filter(some -> volumePosition == volumes.position()).ifPresentOrElse(
-          some -> some.forEach(one -> changed.addAll(byNode.getOrDefault(one.host().id(), Set.of()))),
+          some -> some.forEach(one -> touch(one.host().id())),
           () -> changed.addAll(tasks.keySet()));
     }
     position = hosts.position();
@@ -166,11 +182,16 @@ public final class StickyTasks {
     List<Decided> all = new ArrayList<>(changed.size());
     for (String taskId : changed) {
       Task task = tasks.get(taskId);
-      Sticky mode = modes.get(task.getServiceId());
-      Decided decision = new Decided(mode.in(task), mode, Destination.of(task, mode, view));
+      Sticky mode = modes.getOrDefault(task.getServiceId(), Sticky.OFF);
+      TaskData data = new TaskData(task, mode, view);
+      Decided decision = new Decided(mode.in(task), mode, data.destination());
       forgetDecision(taskId);
       decided.put(taskId, decision);
-      put(byNode, decision.destination().nodeId(), taskId);
+      Set<String> keys = data.dependencies();
+      keys.addAll(List.of(task.getServiceId(), decision.destination().nodeId()));
+      keys.remove("");
+      dependencies.put(taskId, keys);
+      keys.forEach(key -> dependents.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(taskId));
       all.add(decision);
     }
     changed.clear();
@@ -192,17 +213,12 @@ public final class StickyTasks {
   }
 
   private void forgetDecision(String taskId) {
-    Decided old = decided.remove(taskId);
-    if (old != null) {
-      Multimaps.remove(byNode, old.destination().nodeId(), taskId);
+    if (decided.remove(taskId) != null) {
+      dependencies.remove(taskId).forEach(key -> Multimaps.remove(dependents, key, taskId));
     }
   }
 
   private static String slotOf(Task task) {
     return SlotHome.id(task.getServiceId(), task.getSlot());
-  }
-
-  private static void put(Map<String, Set<String>> index, String key, String taskId) {
-    index.computeIfAbsent(key, none -> new LinkedHashSet<>()).add(taskId);
   }
 }

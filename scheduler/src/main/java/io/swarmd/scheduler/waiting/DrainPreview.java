@@ -88,7 +88,8 @@ final class DrainPreview {
 
   /** The task that will replace this one: with the same networks and ports, and without a node. */
   private static Task waiting(Task task) {
-    Task.Builder waiting = task.toBuilder().clearNodeId().clearCopyFromNodeId().clearAssignedGenericResources();
+    Task.Builder waiting = task.toBuilder().clearNodeId().clearCopyFromNodeId().clearCopyMounts()
+        .clearAssignedGenericResources();
     waiting.getStatusBuilder().setState(TaskState.PENDING).clearErr();
     return waiting.build();
   }

@@ -25,6 +25,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.home.Homes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -65,7 +66,7 @@ final class WaitingReasons {
       return Optional.of(WaitingTask.newBuilder().setTaskId(task.getId()).setText(task.getStatus().getErr()).build());
     }
     return switch (Standing.of(task)) {
-      case WAITING, PRESET -> Optional.of(ofStickySlot(task).orElseGet(() -> unplaced(task)).toBuilder()
+      case WAITING, PRESET -> Optional.of(withData(task).orElseGet(() -> unplaced(task)).toBuilder()
           .setTaskId(task.getId()).build());
       default -> Optional.empty();
     };
@@ -77,26 +78,35 @@ final class WaitingReasons {
         .setText("its networks and ports are not allocated yet" + (error.isEmpty() ? "" : ": " + error)).build();
   }
 
-  /** Empty for tasks of other services. */
-  private Optional<WaitingTask> ofStickySlot(Task task) {
+  /** Empty for tasks that have neither a sticky slot nor a volume with a home. */
+  private Optional<WaitingTask> withData(Task task) {
     Sticky mode = Destination.mode(task, view);
-    if (mode == Sticky.OFF) {
+    boolean hasVolumes = !Homes.of(task, view).isEmpty();
+    if (mode == Sticky.OFF && (!hasVolumes || !task.getNodeId().isEmpty())) {
       return Optional.empty();
     }
     return Optional.of(switch (Destination.of(task, mode, view)) {
       case Destination.Anywhere anywhere -> unplaced(mode.in(task));
       case Destination.Away away -> unplaced(mode.in(task));
-      case Destination.Absent absent -> withoutItsNode(absent.error());
+      case Destination.Absent absent -> withoutItsNode(absent.error(), hasVolumes);
       case Destination.Home home -> home.refusal(task, hosts().find(home.nodeId()).orElseThrow(), volumes(),
-          Teams.of(task, view)).map(WaitingReasons::withoutItsNode).orElseGet(() -> withNode(task));
-      case Destination.Occupied old -> WaitingTask.newBuilder().setText("waits for task " + old.taskId() + " to stop on "
-          + NodeName.of(view.get(Table.NODE, old.nodeId()), old.nodeId()) + ", as both would write the same data").build();
+          Teams.of(task, view)).map(error -> withoutItsNode(error, hasVolumes)).orElseGet(() -> withNode(task));
+      case Destination.Occupied old -> behind(old);
     });
   }
 
-  private static WaitingTask withoutItsNode(String error) {
-    return WaitingTask.newBuilder().setText(error)
-        .setHint("swarmctl service forget starts a slot on another node, without its data").build();
+  private WaitingTask behind(Destination.Occupied old) {
+    String node = NodeName.of(view.get(Table.NODE, old.nodeId()), old.nodeId());
+    boolean copies = view.get(Table.TASK, old.taskId())
+        .filter(other -> TaskStates.wanted(other) && !other.getCopyFromNodeId().isEmpty()).isPresent();
+    return WaitingTask.newBuilder().setText("waits for task " + old.taskId()
+        + (copies ? " to copy its volumes to " + node : " to stop on " + node + ", as both would write the same data")).build();
+  }
+
+  private static WaitingTask withoutItsNode(String error, boolean hasVolumes) {
+    return WaitingTask.newBuilder().setText(error).setHint(hasVolumes
+        ? "swarmctl volume ls shows which nodes have the volume; volume home chooses one, and volume forget lets it start empty"
+        : "swarmctl service forget starts a slot on another node, without its data; service home chooses the node").build();
   }
 
   private WaitingTask unplaced(Task task) {

@@ -11,8 +11,10 @@ import io.swarmd.api.v1.AuditGrpc;
 import io.swarmd.api.v1.BackupGrpc;
 import io.swarmd.api.v1.CapacityGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
+import io.swarmd.api.v1.LocalVolumesGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.UsageGrpc;
+import io.swarmd.api.v1.VolumeHomesGrpc;
 import io.swarmd.api.v1.WaitingGrpc;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -71,6 +73,14 @@ public record CommandContext(InputStream in, PrintStream out, PrintStream err, F
 
   ImagesGrpc.ImagesBlockingStub images(String socket) {
     return ImagesGrpc.newBlockingStub(connect.apply(socket)).withMaxInboundMessageSize(Integer.MAX_VALUE);
+  }
+
+  LocalVolumesGrpc.LocalVolumesBlockingStub localVolumes(String socket) {
+    return LocalVolumesGrpc.newBlockingStub(connect.apply(socket)).withMaxInboundMessageSize(Integer.MAX_VALUE);
+  }
+
+  VolumeHomesGrpc.VolumeHomesBlockingStub volumeHomes(String socket) {
+    return VolumeHomesGrpc.newBlockingStub(connect.apply(socket));
   }
 
   LogsGrpc.LogsStub logs(String socket) {

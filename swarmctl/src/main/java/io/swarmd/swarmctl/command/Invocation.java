@@ -12,8 +12,10 @@ import io.swarmd.api.v1.AuditGrpc;
 import io.swarmd.api.v1.BackupGrpc;
 import io.swarmd.api.v1.CapacityGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
+import io.swarmd.api.v1.LocalVolumesGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.UsageGrpc;
+import io.swarmd.api.v1.VolumeHomesGrpc;
 import io.swarmd.api.v1.WaitingGrpc;
 import io.swarmd.model.text.CommaSeparated;
 import io.swarmd.model.text.VisibleText;
@@ -106,6 +108,16 @@ public final class Invocation {
   /** Images of all nodes; only managers of swarmd have this service. */
   public ImagesGrpc.ImagesBlockingStub images() {
     return session.images(socket);
+  }
+
+  /** Lists the volumes of all nodes; managers of earlier releases do not have this service. */
+  public LocalVolumesGrpc.LocalVolumesBlockingStub localVolumes() {
+    return session.localVolumes(socket);
+  }
+
+  /** Changes the homes of volumes; managers of earlier releases do not have this service. */
+  public VolumeHomesGrpc.VolumeHomesBlockingStub volumeHomes() {
+    return session.volumeHomes(socket);
   }
 
   /** Opens connections to tasks; only managers of swarmd have this service. Connects on first use. Thread-safe. */

@@ -132,6 +132,11 @@ public final class Listing<R> {
     belowTable.accept(found);
   }
 
+  /** Prints the rows as a further table of a command, below its first. */
+  public void showOnce(Invocation in, List<R> rows) {
+    Writer.of(in, this, OutputFormat.of(in)).write(rows).lines().forEach(in::printAsIs);
+  }
+
   int padding() {
     return padding;
   }

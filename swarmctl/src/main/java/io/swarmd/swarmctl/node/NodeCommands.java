@@ -22,6 +22,7 @@ import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.v1.NodeCapacity;
 import io.swarmd.model.container.NodeDevices;
 import io.swarmd.model.label.Label.Target;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.swarmctl.command.ArgumentRule;
@@ -43,6 +44,7 @@ import io.swarmd.swarmctl.task.TaskTable;
 import io.swarmd.swarmctl.text.Columns;
 import io.swarmd.swarmctl.text.Pairs;
 import io.swarmd.swarmctl.usage.TopCommands;
+import io.swarmd.swarmctl.volume.DrainedVolumes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -187,17 +189,36 @@ public final class NodeCommands {
 
     static Command drain() {
       return Command.of("drain", "Drain nodes", "<node ID>...", ArgumentRule.some("missing node ID"),
-          List.of(DrainedSlots.DETACH), NodeChanges::drain);
+          List.of(DrainedVolumes.MOVE, DrainedVolumes.TO, DrainedSlots.DETACH), NodeChanges::drain);
     }
 
-    /** All nodes are drained before the first wait, so that no data moves to one that is next. */
+    /** All nodes are drained before the first move, so that no data goes to one that is next. */
     private static void drain(Invocation in) {
+      List<DrainedVolumes> volumes = new ArrayList<>();
       List<Runnable> moves = new ArrayList<>();
-      in.forEachArgument(typed -> {
-        Runnable slots = DrainedSlots.of(in, Objects.node(in.control(), typed).getId());
-        change(in, typed, spec -> spec.toBuilder().setAvailability(Availability.DRAIN).build(), "Node %s was already drained");
-        moves.add(slots);
-      });
+      try {
+        in.forEachArgument(typed -> {
+          Node node = Objects.node(in.control(), typed);
+          boolean again = NodeFitness.drained(node);
+          if (again && !in.on(DrainedVolumes.MOVE.name())) {
+            throw new UsageException("Node " + typed + " was already drained");
+          }
+          DrainedVolumes own = DrainedVolumes.check(in, node);
+          Runnable slots = DrainedSlots.of(in, node.getId());
+          if (!again) {
+            change(in, typed, spec -> spec.toBuilder().setAvailability(Availability.DRAIN).build(),
+                "Node %s was already drained");
+          }
+          volumes.add(own);
+          moves.add(slots);
+        });
+      } finally {
+        // The tasks of the nodes that were drained have stopped, also if another node was refused.
+        volumes.forEach(DrainedVolumes::begin);
+      }
+      if (!in.on(DrainedSlots.DETACH.name())) {
+        volumes.forEach(DrainedVolumes::follow);
+      }
       moves.forEach(Runnable::run);
     }
 

@@ -74,6 +74,7 @@ public final class ServiceCommands {
         ServiceCreation.command(), ServiceChanges.update(), ServiceChanges.rollback(), ServiceChanges.scale(),
         RunCommands.promote(), VersionCommands.history(), VersionCommands.diff(),
         RunCommands.stop(), RunCommands.start(), RunCommands.restart(), RunCommands.run(), StickySlots.forget(),
+        StickySlots.home(),
         Command.of("remove", "Remove services", "<service ID>...", ArgumentRule.some("service ID missing"), List.of(),
             in -> in.forEachArgument(typed -> remove(in, typed))).alias("rm"),
         LogCommands.ofServices()).alias("svc");

@@ -45,6 +45,8 @@ public final class StackCommands {
   static final Flag DRY_RUN = Flag.toggle("--dry-run", "print what would be made, changed, restarted and removed; change nothing");
   static final Flag SEND_FILES =
       Flag.toggle("--send-files", "also send the read-only files that running services mount from their nodes");
+  static final Flag KEEP_DATA =
+      Flag.toggle("--keep-data", "give the volumes that services already use a home, on the nodes where they run");
   static final Flag LOGIN = Flag.toggle("--with-registry-auth", "give nodes docker's logins for the registries of the images");
 
   static final Flag RESOLVE = Flag.text("--resolve-image", "always",
@@ -87,7 +89,8 @@ public final class StackCommands {
         // Lambdas, as method references would load the module that reads files at each start.
         Command.of("deploy", "Make or update a stack from Compose files", "<stack>",
             ArgumentRule.one("stack missing", "deploy command takes exactly 1 argument"),
-            Flag.together(List.of(FILES, PROFILES, ENV_FILES, PRUNE, DRY_RUN, SEND_FILES, RESOLVE, LOGIN), Progress.FLAGS, List.of(QUIET)),
+            Flag.together(List.of(FILES, PROFILES, ENV_FILES, PRUNE, DRY_RUN, SEND_FILES, KEEP_DATA, RESOLVE, LOGIN),
+                Progress.FLAGS, List.of(QUIET)),
             in -> ComposeFiles.deploy(in))
             .alias("up"),
         Command.of("config", "Print Compose files as one, in their long form", "",

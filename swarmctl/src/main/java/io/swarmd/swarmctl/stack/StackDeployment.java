@@ -3,7 +3,6 @@ package io.swarmd.swarmctl.stack;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.ConfigSpec;
-import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
@@ -13,7 +12,6 @@ import io.swarmd.api.v1.TestDeploymentRequest;
 import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.project.Deploy;
 import io.swarmd.compose.project.Project;
-import io.swarmd.compose.project.Storage;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.swarmctl.command.CommandException;
@@ -85,7 +83,7 @@ final class StackDeployment {
         warn(changed);
       }
     });
-    warnOfLocalPaths();
+    StackVolumes volumes = StackVolumes.check(in, project, wanted.services, stored.services);
 
     boolean isDryRun = in.on(StackCommands.DRY_RUN.name());
     ServiceImages images = new ServiceImages(in, project, !isDryRun);
@@ -96,6 +94,7 @@ final class StackDeployment {
       List<String> lines = new ArrayList<>();
       removed.forEach(service -> lines.add("Would remove service " + StoredStack.name(service)));
       lines.addAll(preview.objects());
+      lines.addAll(volumes.plan());
       lines.addAll(preview.services());
       (lines.isEmpty() ? List.of("Nothing would change") : lines).forEach(in.out()::println);
       return;
@@ -103,6 +102,7 @@ final class StackDeployment {
     StackWriter writer = new StackWriter(in, wanted, stored);
     removed.forEach(writer::remove);
     writer.putObjects();
+    volumes.make();
     List<Service> deployed = writer.putServices();
     writer.removeUnusedFiles();
     StackProgress.follow(in, project.name(), deployed);
@@ -178,25 +178,5 @@ final class StackDeployment {
 
   private void warn(Problem warning) {
     in.err().println("Warning: " + warning);
-  }
-
-  /** Paths next to the Compose file exist on this machine only, and the tasks may run on others. */
-  private void warnOfLocalPaths() {
-    List<Problem> local = new ArrayList<>();
-    wanted.services.forEach((name, spec) -> {
-      List<Storage.Mount> volumes = wanted.source(name).storage().volumes();
-      for (int at = 0; at < volumes.size(); at++) {
-        String source = volumes.get(at).source().orElse("");
-        if (Path.of(source).startsWith(project.directory()) && !volumes.get(at).readOnly()
-            && spec.getTask().getContainer().getMountsList().stream().anyMatch(mount -> mount.getSource().equals(source))) {
-          local.add(project.problem("mounts " + source
-              + " of the node that runs the task: copy it to all nodes, or add a constraint", "services",
-              wanted.source(name).name(), "volumes", Integer.toString(at)));
-        }
-      }
-    });
-    if (!local.isEmpty() && in.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesCount() > 1) {
-      local.forEach(this::warn);
-    }
   }
 }

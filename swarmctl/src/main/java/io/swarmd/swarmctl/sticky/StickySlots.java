@@ -6,11 +6,16 @@ import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.UpdateResourceRequest;
+import io.swarmd.api.v1.LocalVolume;
+import io.swarmd.api.v1.SetHomeRequest;
+import io.swarmd.model.node.NodeName;
 import io.swarmd.model.sticky.ShownHome;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
@@ -19,6 +24,8 @@ import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.lookup.Objects;
 import io.swarmd.swarmctl.text.Columns;
+import io.swarmd.swarmctl.volume.HomeCommands;
+import io.swarmd.swarmctl.volume.LocalVolumes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +33,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Prints the home node of each sticky slot, and has the command that makes a slot forget it. */
+/** Prints the home node of each sticky slot, and has the commands that change it. */
 public final class StickySlots {
 
   private static final Flag FORCE = Flag.toggle("--force", "-f", "do not ask first");
@@ -55,30 +62,71 @@ public final class StickySlots {
         ArgumentRule.some("slot missing, such as web.2"), List.of(FORCE), in -> in.forEachArgument(typed -> forget(in, typed)));
   }
 
-  private static void forget(Invocation in, String typed) {
+  public static Command home() {
+    return Command.of("home", "Give a sticky slot the node that has its data; nothing is copied", "<service ID>.<slot> <node>",
+        words -> {
+          if (words.size() != 2) {
+            throw new UsageException("home command takes a slot, such as web.2, and a node");
+          }
+        }, List.of(FORCE), StickySlots::setHome);
+  }
+
+  /** @param volumes the names of its volumes that have homes of their own, which decide before that of the slot */
+  private record Released(Resource stored, ShownHome shown, List<String> volumes) {}
+
+  /** Finds a slot that may get another node. */
+  private static Released released(Invocation in, String typed) {
     Matcher parts = SLOT.matcher(typed);
     if (!parts.matches()) {
       throw new UsageException("'" + typed + "' names no slot: write the service and a number, such as web.2");
     }
     Service service = Objects.service(in.control(), parts.group(1));
-    if (!Sticky.isOn(service.getSpec())) {
+    ServiceSpec spec = service.getSpec();
+    if (!Sticky.isOn(spec)) {
       throw new CommandException("service " + parts.group(1) + " is not sticky");
     }
-    String id = SlotHome.id(service.getId(), Long.parseLong(parts.group(2)));
-    List<Resource> stored = stored(in, service).stream().filter(resource -> resource.getId().equals(id)).toList();
+    long slot = Long.parseLong(parts.group(2));
+    List<Resource> stored = stored(in, service).stream()
+        .filter(resource -> resource.getId().equals(SlotHome.id(service.getId(), slot))).toList();
     ShownHome shown = of(in, service, stored).stream().findFirst()
         .orElseThrow(() -> new CommandException(typed + " has no node to forget"));
     shown.refusalToForget(typed).ifPresent(why -> {
       throw new CommandException(why);
     });
+    List<String> mounted = spec.getTask().getContainer().getMountsList().stream()
+        .filter(mount -> VolumeNames.followsHome(mount, spec))
+        .flatMap(mount -> VolumeNames.mounted(mount, spec.getAnnotations(), slot).stream()).toList();
+    return new Released(stored.getFirst(), shown, mounted.isEmpty() ? List.of() : LocalVolumes.stored(in).stream()
+        .filter(LocalVolume::getHasHome).map(LocalVolume::getName).filter(mounted::contains).toList());
+  }
+
+  private static void forget(Invocation in, String typed) {
+    Released slot = released(in, typed);
     if (!in.on(FORCE.name()) && !in.confirms(typed + " may then start on another node, with empty volumes or an older copy"
-        + " that is there. Its data stays on " + shown.node() + ".")) {
+        + " that is there. Its data stays on " + slot.shown().node() + ".")) {
       throw new CommandException("nothing was forgotten");
     }
-    in.control().updateResource(UpdateResourceRequest.newBuilder().setResourceId(id)
-        .setResourceVersion(stored.getFirst().getMeta().getVersion())
-        .setAnnotations(shown.home().forgotten().resource(Optional.empty()).getAnnotations()).build());
-    in.out().println(typed + " is forgotten; its data stays on " + shown.node());
+    change(in, slot, slot.shown().home().forgotten().resource(Optional.empty()), "");
+    in.out().println(typed + " is forgotten; its data stays on " + slot.shown().node());
+  }
+
+  private static void setHome(Invocation in) {
+    String typed = in.arguments().getFirst();
+    Released slot = released(in, typed);
+    Node node = HomeCommands.node(in, in.arguments().getLast());
+    if (!in.on(FORCE.name()) && !in.confirms(typed + " will start on " + NodeName.of(node)
+        + " with the volumes that are there, or with empty ones.")) {
+      throw new CommandException("nothing was changed");
+    }
+    SlotHome old = slot.shown().home();
+    change(in, slot, SlotHome.on(node, old.serviceId(), old.slot()).given(slot.stored()), node.getId());
+    in.out().println(typed + " has its home on " + NodeName.of(node));
+  }
+
+  private static void change(Invocation in, Released slot, Resource home, String nodeId) {
+    in.control().updateResource(UpdateResourceRequest.newBuilder().setResourceId(slot.stored().getId())
+        .setResourceVersion(slot.stored().getMeta().getVersion()).setAnnotations(home.getAnnotations()).build());
+    slot.volumes().forEach(name -> in.volumeHomes().setHome(SetHomeRequest.newBuilder().setName(name).setNodeId(nodeId).build()));
   }
 
   static List<Resource> stored(Invocation in, Service service) {

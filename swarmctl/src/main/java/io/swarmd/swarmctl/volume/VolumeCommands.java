@@ -10,11 +10,13 @@ import io.swarmd.api.VolumeInfo;
 import io.swarmd.api.VolumeSecret;
 import io.swarmd.api.VolumeSpec;
 import io.swarmd.api.VolumeSpec.VolumeAvailability;
+import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.volume.ShownVolume;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
+import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Group;
 import io.swarmd.swarmctl.command.Invocation;
@@ -30,14 +32,16 @@ import io.swarmd.swarmctl.text.Columns;
 import io.swarmd.swarmctl.text.Pairs;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The commands for cluster volumes (control sheet, 18.8). */
+/** The commands for volumes. Local ones are left to {@link HomeCommands} (control sheet, 18.8). */
 public final class VolumeCommands {
 
   private static final Flag AVAILABILITY = availability("");
   private static final Flag FORCE = Flag.toggle("--force", "-f",
-      "forget the volume, also while it is used or its driver does not answer; the storage stays");
+      "forget a cluster volume, also while it is used or its driver does not answer; the storage stays");
 
   /** @param shown with the names of nodes */
   private record Row(Volume volume, ShownVolume shown) {}
@@ -65,17 +69,46 @@ public final class VolumeCommands {
   private VolumeCommands() {}
 
   public static Group group() {
-    return Group.of("volume", "Management of cluster volumes: storage that moves with the tasks",
+    return Group.of("volume", "Management of cluster volumes, which move with the tasks, and of local volumes",
         VolumeCreation.command(),
-        Command.of("ls", "List volumes", "", ArgumentRule.none("ls command takes no arguments"), VOLUMES.flags(FILTERS.flag()),
-            in -> VOLUMES.show(in, () -> find(in))),
+        Command.of("ls", "List volumes", "", ArgumentRule.none("ls command takes no arguments"),
+            VOLUMES.flags(FILTERS.flag(), HomeCommands.LOCAL), VolumeCommands::list),
         Command.of("inspect", "Inspect volumes", "<volume ID or name>...", ArgumentRule.some("volume ID or name missing"),
             List.of(Output.FORMAT), in -> Output.each(in, typed -> inspect(in, typed))),
         Command.of("update", "Update a volume", "<volume ID or name>",
             ArgumentRule.one("volume ID or name missing", "update command takes exactly 1 argument"),
             Flag.together(List.of(AVAILABILITY), LabelChanges.FLAGS), VolumeCommands::update),
         Command.of("remove", "Remove volumes and delete their storage", "<volume ID or name>...",
-            ArgumentRule.some("volume ID or name missing"), List.of(FORCE), VolumeCommands::remove).alias("rm"));
+            ArgumentRule.some("volume ID or name missing"), List.of(FORCE, HomeCommands.YES, HomeCommands.NODE),
+            VolumeCommands::remove).alias("rm"),
+        HomeCommands.home(), HomeCommands.forget());
+  }
+
+  /** Scripts pass the output of -q to rm, so local volumes are only in tables unless they are asked for. */
+  private static void list(Invocation in) {
+    ListVolumesRequest.Filters.Builder filters = ListVolumesRequest.Filters.newBuilder();
+    FILTERS.askIfGiven(in, () -> filters);
+    List<String> prefixes = List.copyOf(filters.getNamePrefixesList());
+    boolean byNameOnly = filters.clearNamePrefixes().getAllFields().isEmpty();
+    Predicate<String> names = name -> prefixes.isEmpty() || prefixes.stream().anyMatch(name::startsWith);
+    if (!in.on(HomeCommands.LOCAL.name())) {
+      VOLUMES.show(in, () -> find(in), _ -> {
+        if (byNameOnly) {
+          HomeCommands.listBelow(in, names);
+        }
+      });
+    } else if (byNameOnly) {
+      HomeCommands.list(in, names);
+    } else {
+      throw new UsageException("local volumes can be filtered by name only");
+    }
+  }
+
+  /** Empty if a cluster volume has that id or name. Only otherwise are the nodes asked. */
+  private static Optional<LocalVolume> local(Invocation in, String typed) {
+    return !in.given(HomeCommands.NODE.name()) && in.control().listVolumes(ListVolumesRequest.getDefaultInstance())
+        .getVolumesList().stream().anyMatch(volume -> volume.getId().equals(typed) || name(volume).equals(typed))
+        ? Optional.empty() : LocalVolumes.measured(in, typed);
   }
 
   static Flag availability(String shownDefault) {
@@ -115,6 +148,11 @@ public final class VolumeCommands {
   }
 
   private static void inspect(Invocation in, String typed) {
+    Optional<LocalVolume> local = local(in, typed);
+    if (local.isPresent()) {
+      Output.one(in, local.get(), () -> HomeCommands.print(in, local.get()));
+      return;
+    }
     Volume volume = Objects.volume(in.control(), typed);
     Output.one(in, volume, () -> print(in, volume));
   }
@@ -171,6 +209,11 @@ public final class VolumeCommands {
 
   private static void remove(Invocation in) {
     in.forEachArgument(typed -> {
+      Optional<LocalVolume> local = local(in, typed);
+      if (local.isPresent() || in.given(HomeCommands.NODE.name())) {
+        HomeCommands.remove(in, local.orElseThrow(() -> new CommandException("local volume " + typed + " not found")));
+        return;
+      }
       Volume volume = Objects.volume(in.control(), typed);
       boolean force = in.on(FORCE.name());
       in.control().removeVolume(RemoveVolumeRequest.newBuilder().setVolumeId(volume.getId()).setForce(force).build());

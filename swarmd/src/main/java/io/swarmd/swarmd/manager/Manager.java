@@ -24,6 +24,7 @@ import io.swarmd.dispatcher.image.ImageCalls;
 import io.swarmd.dispatcher.image.ImageFinder;
 import io.swarmd.dispatcher.image.ImageSourcesService;
 import io.swarmd.dispatcher.image.ImagesService;
+import io.swarmd.dispatcher.move.NodeVolumeCalls;
 import io.swarmd.dispatcher.move.VolumeMovesService;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.authorization.Authorization;
@@ -96,6 +97,7 @@ public final class Manager implements AutoCloseable {
   private final OwnedLoops loops;
   private final AuditLog audit;
   private final List<BindableService> auditServices;
+  private final List<BindableService> volumeServices;
   private final ServerInterceptor audited;
   private final RaftLog raft;
   private final LocalStore store;
@@ -133,6 +135,7 @@ public final class Manager implements AutoCloseable {
       connections = undo.keep(
           new ConnectionParts(environment, loops, store, raft.group(), settings.controlSocket()));
       auditServices = List.of(new AuditService(store, audit), new ReportService(loops, store));
+      volumeServices = parts.volumeServices(new NodeVolumeCalls(connections.rpc)::ask);
       audited = new AuditedCalls(store, AuditReporter.to(connections.leader));
       engines = undo.keep(new EngineGossip(environment, store, parts.networks(),
           GossipMembers.ofManager(environment, settings.remote(), settings.advertised())).start());
@@ -184,7 +187,7 @@ public final class Manager implements AutoCloseable {
     NettyServerBuilder builder = RemoteApi.builder(
         ListenAddress.socketAddress(settings.remote()), settings.identity(), gate);
     ServerInterceptor proxy = new LeaderProxy(Port.REMOTE, loops, store, raft.group(), links);
-    Stream.of(parts.services(), parts.remoteServices(), connections.services(), auditServices,
+    Stream.of(parts.services(), parts.remoteServices(), connections.services(), auditServices, volumeServices,
             List.of(remoteHealth, new ReplicaService(store::replicated, store::leading))).flatMap(List::stream)
         .forEach(service -> builder.addService(
             ReadableRequests.of(ServerInterceptors.intercept(service, parts.access(), proxy, audited))));
@@ -199,7 +202,7 @@ public final class Manager implements AutoCloseable {
 
   private List<BindableService> localServices() {
     ServerInterceptor proxy = new LeaderProxy(Port.CONTROL_SOCKET, loops, store, raft.group(), links);
-    return Stream.of(parts.services(), connections.services(), auditServices,
+    return Stream.of(parts.services(), connections.services(), auditServices, volumeServices,
             List.of(localHealth, new ReplicaService(store::replicated, store::leading))).flatMap(List::stream)
         .<BindableService>map(service -> behind(proxy, service)).toList();
   }

@@ -12,6 +12,9 @@ import io.swarmd.controlapi.FarewellService;
 import io.swarmd.controlapi.ResourceAllocatorService;
 import io.swarmd.controlapi.access.AccessCheck;
 import io.swarmd.controlapi.access.AccessService;
+import io.swarmd.controlapi.home.LocalVolumesService;
+import io.swarmd.controlapi.home.VolumeHomesService;
+import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.controlapi.login.LoginService;
 import io.swarmd.controlapi.watch.WatchService;
 import io.swarmd.dispatcher.Dispatcher;
@@ -144,6 +147,12 @@ final class ManagerParts implements AutoCloseable {
         UsageServices.lists(usage),
         new BackupService(environment, store::view,
             () -> group.members().stream().map(ManagerGroup.Member::address).toList(), barrier, workers));
+  }
+
+  /** The services for local volumes, which both serve too. */
+  List<BindableService> volumeServices(VolumeNodes nodes) {
+    return List.of(new LocalVolumesService(lasting, store, group, workers, nodes),
+        new VolumeHomesService(lasting, store, group, workers, nodes));
   }
 
   /** Stands before every service, and behind the proxy: the manager that answers a call checks it. */

@@ -7,6 +7,7 @@ import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineInfo;
 import io.swarmd.agent.docker.engine.NetworkEvents;
 import io.swarmd.agent.docker.image.ImageExchange;
+import io.swarmd.agent.docker.move.LocalVolumeCalls;
 import io.swarmd.agent.docker.move.VolumeMoves;
 import io.swarmd.agent.docker.plugin.EngineNames;
 import io.swarmd.agent.docker.plugin.NetworkPlugin;
@@ -219,6 +220,8 @@ public final class DockerExecutor implements TaskExecutor {
         images -> features.handle(ToCase.IMAGE, (request, answer) -> images.answer(request.getImage(), answer)));
     volumes().ifPresent(
         volumes -> features.handle(ToCase.VOLUME, (request, answer) -> volumes.send(request.getVolume(), answer)));
+    LocalVolumeCalls local = new LocalVolumeCalls(engine, context.moves());
+    features.handle(ToCase.LOCAL_VOLUMES, (request, answer) -> local.answer(request.getLocalVolumes()).writeTo(answer));
     return this;
   }
 

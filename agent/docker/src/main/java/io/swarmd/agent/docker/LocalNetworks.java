@@ -111,6 +111,11 @@ final class LocalNetworks {
     if (network.id().equals(found.getLabels().get(EngineCopy.LABEL))) {
       return;
     }
+    if (found.getLabels().containsKey("com.docker.compose.project") && !found.getDriver().equals(network.driver())) {
+      // With another name for the network, the task would start beside the project's containers, on their data.
+      throw new IllegalStateException("Docker Compose has a network named " + network.name() + " on this node: run \"docker "
+          + "compose --project-name " + found.getLabels().get("com.docker.compose.project") + " down\" there");
+    }
     if (!found.getDriver().equals(network.driver())) {
       throw new IllegalStateException("this node's Engine has another network named " + network.name() + ", of the driver "
           + found.getDriver() + ", so that no container can be in the cluster's: remove it or rename one of them");

@@ -30,6 +30,7 @@ import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.task.DockerSocketMount;
 import io.swarmd.model.task.ShownTask;
 import java.util.Comparator;
@@ -133,6 +134,8 @@ public final class KnownLabels {
       option(ServiceOption.BUILT_IMAGE, "the service's image",
           "keeps tasks off stock Docker Engines; managers set it if no registry has the image").since(THIRD, NOBODY),
 
+      new Label(VolumeNames.LABEL, Target.VOLUME, SWITCH,
+          "`false` gives a local volume no [home](../services/local-volumes.md): its tasks start on any node"),
       new Label(RELAY, Target.NODE, SWITCH, "forwards encrypted traffic between nodes that cannot reach each other"),
       new Label(RegistryLogin.LABEL, Target.SECRET, "`ghcr.io`", "makes the secret the swarm's login for this registry"),
 

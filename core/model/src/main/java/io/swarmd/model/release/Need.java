@@ -19,6 +19,7 @@ import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.label.Label;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.sticky.VolumeHome;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,9 @@ public record Need(Release release, String what) {
   /** An older leader takes the request for an update to the same spec, and so forgets the previous one. */
   public static final Need ROLLBACK_TO_VERSION = new Need(Release.THIRD, "a rollback to a numbered version");
 
+  /** An older leader would start tasks on any node. */
+  public static final Need VOLUME_HOMES = new Need(Release.FOURTH, "a home for a volume");
+
   /**
    * What a write asks for, apart from its {@link NewField}s. Only what it adds or changes counts: an older leader may have
    * accepted the rest, and users must be able to take that away.
@@ -54,6 +58,8 @@ public record Need(Release release, String what) {
       case Volume volume when !((Volume) before).hasSpec() ->
           third("cluster volume " + volume.getSpec().getAnnotations().getName());
       case Resource resource when resource.getId().equals(Policy.ID) -> ofPolicy(Policy.of(resource).message());
+      case Resource resource when resource.getKind().equals(VolumeHome.KIND) && ((Resource) before).getId().isEmpty() ->
+          Optional.of(VOLUME_HOMES);
       default -> Optional.empty();
     };
   }

@@ -71,6 +71,7 @@ public record NewField(FieldDescriptor field, Release since, Meanwhile meanwhile
       write(TaskStatus.getDescriptor(), "node_was_away", THIRD),
       write(VolumePublishStatus.getDescriptor(), "csi_node_id", THIRD),
 
+      refuse(Task.getDescriptor(), "copy_mounts", FOURTH, "a move of volumes"),
       write(NodeDescription.getDescriptor(), "release", FOURTH),
       write(NodeDescription.getDescriptor(), "version", FOURTH),
       write(OidcProvider.getDescriptor(), "client_secret", FOURTH),

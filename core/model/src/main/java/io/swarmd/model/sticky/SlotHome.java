@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  * @param nodeId empty when a user let the slot forget its node
  * @param nodeName the node's name when this was stored, for the time after its removal
  */
-public record SlotHome(String serviceId, long slot, String nodeId, String nodeName) {
+public record SlotHome(String serviceId, long slot, String nodeId, String nodeName) implements DataHome {
 
   /** The kind of the resources. */
   public static final String KIND = "swarmd.sticky-slot";
@@ -47,6 +47,16 @@ public record SlotHome(String serviceId, long slot, String nodeId, String nodeNa
   /** Id and name of the slot's resource. */
   public static String id(String serviceId, long slot) {
     return prefix(serviceId) + slot;
+  }
+
+  @Override
+  public String id() {
+    return id(serviceId, slot);
+  }
+
+  @Override
+  public String contents() {
+    return "its data";
   }
 
   /** What the ids and names of all resources of the service begin with. */
@@ -111,16 +121,17 @@ public record SlotHome(String serviceId, long slot, String nodeId, String nodeNa
         .map(task -> on(nodes.apply(task.getNodeId()).orElseThrow(), task.getServiceId(), task.getSlot()));
   }
 
-  public boolean isForgotten() {
-    return nodeId.isEmpty();
-  }
-
   /** The resource stays: without one, the slot would get the node of its last task again. */
   public SlotHome forgotten() {
     return new SlotHome(serviceId, slot, "", "");
   }
 
-  /** The resource to store, with the version of the one that it replaces. */
+  /** The resource of a slot that a user gives this node. What is there counts as other data than the slot had. */
+  public Resource given(Resource stored) {
+    return resource(Optional.of(forgotten().resource(Optional.of(stored))));
+  }
+
+  @Override
   public Resource resource(Optional<Resource> stored) {
     String id = id(serviceId, slot);
     Annotations.Builder labels = Annotations.newBuilder().setName(id).putLabels(SERVICE, serviceId)

@@ -41,16 +41,39 @@ public final class SlotVolumes {
    * name one after the other. Users' data is found by these names: they must never change.
    */
   private static String name(Task task, String target) {
-    String path = target.replaceAll("/+", "/").replaceAll("/$", "");
-    CRC32 sum = new CRC32();
-    sum.update((task.getServiceId() + path).getBytes(StandardCharsets.UTF_8));
+    String path = plainPath(target);
     return String.join(".", part(task.getServiceAnnotations().getName()), Long.toUnsignedString(task.getSlot()), part(path),
-        HexFormat.of().toHexDigits((int) sum.getValue()));
+        sum(task.getServiceId() + path));
+  }
+
+  /**
+   * The source for a nameless volume of a stack's service, such as {@code shop_db.{{.Task.Slot}}.var-lib-data.5d41402a}. It
+   * outlives the service, and must never change either.
+   */
+  public static String template(String serviceName, String target) {
+    String path = plainPath(target);
+    return String.join(".", serviceName, VolumeNames.SLOT_TEMPLATE, part(path), sum(path));
+  }
+
+  private static String plainPath(String target) {
+    return target.replaceAll("/+", "/").replaceAll("/$", "");
+  }
+
+  private static String sum(String text) {
+    CRC32 sum = new CRC32();
+    sum.update(text.getBytes(StandardCharsets.UTF_8));
+    return HexFormat.of().toHexDigits((int) sum.getValue());
   }
 
   private static String part(String text) {
     String plain = text.replaceAll("[^a-zA-Z0-9_]+", "-").replaceAll("^[-_]+", "");
     return plain.substring(0, Math.min(plain.length(), PART_LENGTH_MAX));
+  }
+
+  /** Whether a task that has a node to copy from copies the mount at this position. */
+  public static boolean copies(Task named, int position) {
+    return moves(named.getSpec().getContainer().getMounts(position))
+        && (named.getCopyMountsCount() == 0 || named.getCopyMountsList().contains(position));
   }
 
   /** Whether a mount of a task, as its node gets it, is a volume on the node's own disk. */

@@ -15,6 +15,7 @@ import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceOption;
+import io.swarmd.model.task.TaskStates;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -87,7 +88,7 @@ public enum Sticky {
    * state may be RUNNING all the time.
    */
   public static Task forNode(Task task) {
-    return !task.getCopyFromNodeId().isEmpty() && task.getDesiredState() == TaskState.RUNNING
+    return !task.getCopyFromNodeId().isEmpty() && task.getDesiredState() == TaskStates.goal(task)
         ? task.toBuilder().setDesiredState(TaskState.READY).build() : task;
   }
 
@@ -120,9 +121,14 @@ public enum Sticky {
         ? Optional.of(ServiceOption.REBALANCE.label() + " would take tasks away from their data") : Optional.empty();
   }
 
+  /** Whether the service has more than one replica, or may get more by itself. */
+  public static boolean hasSeveralSlots(ServiceSpec spec) {
+    return Long.compareUnsigned(spec.getReplicated().getReplicas(), 1) > 0 || Scaling.isSet(spec.getAnnotations());
+  }
+
   private static Optional<String> unmovable(ServiceSpec spec) {
     Annotations labels = spec.getAnnotations();
-    boolean several = Long.compareUnsigned(spec.getReplicated().getReplicas(), 1) > 0 || Scaling.isSet(labels);
+    boolean several = hasSeveralSlots(spec);
     return spec.getTask().getContainer().getMountsList().stream().flatMap(mount -> unmovable(mount, labels, several)
         .map(why -> "the mount at " + mount.getTarget() + " cannot move: " + why).stream()).findFirst();
   }

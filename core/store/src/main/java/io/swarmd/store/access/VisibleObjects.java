@@ -23,6 +23,8 @@ import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.schedule.ExecRuns;
 import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
@@ -68,7 +70,8 @@ public final class VisibleObjects implements StoreView {
       case Config config -> config.getSpec().getAnnotations();
       case Volume volume -> volume.getSpec().getAnnotations();
       case Task task -> ofService(task.getServiceId()).orElse(task.getServiceAnnotations());
-      case Resource resource -> serviceId(resource).flatMap(this::ofService).orElse(Annotations.getDefaultInstance());
+      case Resource resource -> serviceId(resource).flatMap(this::ofService)
+          .or(() -> VolumeHome.of(resource).map(home -> VolumeNames.owner(home.name()))).orElse(Annotations.getDefaultInstance());
       default -> Annotations.getDefaultInstance();
     };
   }
@@ -102,9 +105,11 @@ public final class VisibleObjects implements StoreView {
       case Service _, Task _ -> rights.seesAll();
       case Network network -> rights.seesAll() || NetworkTraits.ingress(network) || isAllowed(network);
       case Secret _, Config _, Volume _ -> rights.seesAll() || isAllowed(object);
-      case Resource resource -> rights.seesAll() && serviceId(resource).flatMap(this::ofService).isPresent();
-      case Extension extension -> List.of(ServiceHistory.EXTENSION.getId(), ExecRuns.EXTENSION.getId(), SlotHome.KIND)
-          .contains(extension.getId());
+      case Resource resource -> rights.seesAll()
+          && (VolumeHome.of(resource).isPresent() || serviceId(resource).flatMap(this::ofService).isPresent());
+      case Extension extension ->
+          List.of(ServiceHistory.EXTENSION.getId(), ExecRuns.EXTENSION.getId(), SlotHome.KIND, VolumeHome.KIND)
+              .contains(extension.getId());
       default -> false;
     };
   }

@@ -2,11 +2,10 @@ package io.swarmd.orchestrator.enforcer;
 
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
-import io.swarmd.store.Table;
+import io.swarmd.store.home.Homes;
 import java.time.Instant;
 
 /**
@@ -20,12 +19,12 @@ public final class Rejection {
   private Rejection() {}
 
   /**
-   * A task of a sticky slot is asked to stop instead: its successor has to know when it has really ended.
+   * A task whose data has a home is asked to stop instead: its successor has to know when it has really ended.
    *
    * @param enforcer names who rejects it
    */
   static Task of(Task task, String enforcer, String error, StoreView view, Instant now) {
-    if (TaskStates.onAgent(task) && Sticky.isOn(view.get(Table.SERVICE, task.getServiceId()))) {
+    if (TaskStates.onAgent(task) && Homes.keepsData(task, view)) {
       return TaskStates.desire(task, TaskState.SHUTDOWN);
     }
     return task.toBuilder().setStatus(task.getStatus().toBuilder().setState(TaskState.REJECTED)

@@ -23,7 +23,7 @@ public final class VolumeEnforcer extends Reconciler<String> {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.VOLUME).lookingUp(Table.TASK, Table.SERVICE);
+    return Interest.in(Table.VOLUME).lookingUp(Table.TASK, Table.SERVICE, Table.RESOURCE);
   }
 
   @Override

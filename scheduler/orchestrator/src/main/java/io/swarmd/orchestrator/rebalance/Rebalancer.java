@@ -33,6 +33,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.home.Homes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -195,7 +196,8 @@ public final class Rebalancer {
   }
 
   private void begin(Service service, StoreView view, Instant now) {
-    if (AT_WORK.contains(service.getUpdateStatus().getState()) || SlotVersions.differ(service)) {
+    if (AT_WORK.contains(service.getUpdateStatus().getState()) || SlotVersions.differ(service)
+        || view.find(Index.TASK_BY_SERVICE, service.getId()).stream().anyMatch(task -> !Homes.of(task, view).isEmpty())) {
       return;
     }
     Set<String> refused = refusals.getOrDefault(service.getId(), Set.of());

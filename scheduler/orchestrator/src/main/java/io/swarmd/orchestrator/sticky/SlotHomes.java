@@ -1,13 +1,17 @@
 package io.swarmd.orchestrator.sticky;
 
+import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.sticky.DataHome;
 import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.slot.Slots;
@@ -19,6 +23,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.control.Reconciler;
+import io.swarmd.store.home.Homes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,10 +31,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Stores the homes of slots that became sticky while they had tasks, deletes those of services that are not sticky any more, and
- * ends moves. The scheduler stores a slot's first home and begins moves.
+ * ends the moves of slots and volumes. The scheduler stores first homes and begins moves.
  */
 public final class SlotHomes extends Reconciler<Slot> {
 
@@ -51,7 +57,7 @@ public final class SlotHomes extends Reconciler<Slot> {
     return switch (change.object()) {
       case Task task -> isOfStickySlot(task, after);
       case Service service -> changesLabel(service, change);
-      case Resource resource -> resource.getKind().equals(SlotHome.KIND);
+      case Resource resource -> DataHome.of(resource).isPresent();
       default -> true;
     };
   }
@@ -74,6 +80,7 @@ public final class SlotHomes extends Reconciler<Slot> {
         after.find(Index.TASK_BY_SERVICE, service.getId()).forEach(task -> enqueue(Slot.of(task)));
         StickyPlan.homes(service.getId(), after).forEach(this::lookAtSlot);
       }
+      case Resource resource when resource.getKind().equals(VolumeHome.KIND) -> moving.forEach(this::enqueue);
       case Resource resource -> SlotHome.of(resource).ifPresent(this::lookAtSlot);
       case Node node -> moving.forEach(this::enqueue);
       default -> { }
@@ -124,20 +131,33 @@ public final class SlotHomes extends Reconciler<Slot> {
     return !task.getCopyFromNodeId().isEmpty() && TaskStates.wanted(task) && TaskStates.onAgent(task);
   }
 
-  /** Aborts the move, or makes the complete copy the slot's home. Returns nothing while the copy runs. */
+  /** Aborts the move, or makes the complete copy the home. Returns nothing while the copy runs. */
   private static List<Unit.Write> endMove(Task task, Sticky mode, Optional<Resource> stored, StoreView view) {
+    Task named = SlotVolumes.named(task);
+    List<Mount> copied = IntStream.range(0, task.getSpec().getContainer().getMountsCount())
+        .filter(at -> SlotVolumes.copies(named, at)).mapToObj(task.getSpec().getContainer()::getMounts).toList();
+    List<VolumeHome> volumes = copied.stream().flatMap(mount -> Homes.of(task, mount, view).stream()).distinct().toList();
     String source = task.getCopyFromNodeId();
+    boolean slotMoves = mode == Sticky.MOVE && SlotHome.nodeWithData(stored).equals(Optional.of(source));
+    boolean counts = copied.isEmpty() ? slotMoves : copied.stream().allMatch(mount ->
+        Homes.copiedData(task, mount, view).isPresent() && Homes.of(task, mount, view)
+            .map(home -> home.movesTo().isEmpty() ? mode == Sticky.MOVE : home.movesTo().equals(task.getNodeId()))
+            .orElse(slotMoves));
     // A source that was removed may have sent everything before.
-    if (mode != Sticky.MOVE || !SlotHome.nodeWithData(stored).equals(Optional.of(source))
-        || view.get(Table.NODE, source).filter(node -> !NodeFitness.drained(node)).isPresent()) {
+    if (!counts || view.get(Table.NODE, source).filter(node -> !NodeFitness.drained(node)).isPresent()) {
       return Writes.desire(List.of(task), TaskState.SHUTDOWN);
     }
     Optional<Node> target = view.get(Table.NODE, task.getNodeId());
     if (TaskStates.observed(task) != TaskState.READY_VALUE || NodeFitness.losesTasks(target)) {
       return List.of();
     }
-    SlotHome home = SlotHome.on(target.orElseThrow(), task.getServiceId(), task.getSlot());
-    return List.of(new Unit.Update<>(Table.TASK, task.toBuilder().clearCopyFromNodeId().build()),
-        new Unit.Update<>(Table.RESOURCE, home.resource(stored)));
+    List<DataHome> arrived = new ArrayList<>(volumes.stream().map(home -> home.on(target.orElseThrow())).toList());
+    if (mode != Sticky.OFF && stored.isPresent()) {
+      arrived.add(SlotHome.on(target.orElseThrow(), task.getServiceId(), task.getSlot()));
+    }
+    List<Unit.Write> writes = new ArrayList<>();
+    writes.add(new Unit.Update<>(Table.TASK, task.toBuilder().clearCopyFromNodeId().clearCopyMounts().build()));
+    arrived.forEach(home -> writes.add(new Unit.Update<>(Table.RESOURCE, home.resource(view.get(Table.RESOURCE, home.id())))));
+    return writes;
   }
 }

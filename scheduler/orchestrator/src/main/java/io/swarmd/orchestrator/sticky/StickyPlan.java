@@ -2,7 +2,6 @@ package io.swarmd.orchestrator.sticky;
 
 import io.swarmd.api.Task;
 import io.swarmd.model.sticky.SlotHome;
-import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.replicated.ReplicaSlot;
@@ -11,6 +10,7 @@ import io.swarmd.orchestrator.slot.Slots;
 import io.swarmd.store.Change;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.home.Homes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -56,13 +56,13 @@ public final class StickyPlan {
   }
 
   /**
-   * Whether the change leaves a sticky slot without a task that should run. Other loops do not end such tasks, but ask them to
+   * Whether the change leaves a slot with data without a task that should run. Other loops do not end such tasks, but ask them to
    * stop (orchestration sheet, 24.3.3).
    */
   public static boolean empties(Task task, Change<?> change, StoreView view) {
     return !TaskStates.wanted(task) && change instanceof Change.Updated<?> updated && updated.old() instanceof Task old
         && TaskStates.wanted(old)
-        && (!task.getCopyFromNodeId().isEmpty() || Sticky.isOn(view.get(Table.SERVICE, task.getServiceId())))
+        && (!task.getCopyFromNodeId().isEmpty() || Homes.keepsData(task, view))
         && Slots.tasks(Slot.of(task), view).stream().noneMatch(TaskStates::wanted);
   }
 }

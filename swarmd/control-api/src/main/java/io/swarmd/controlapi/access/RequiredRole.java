@@ -41,6 +41,9 @@ public enum RequiredRole {
       VIEWER swarmd.v1.Waiting PreviewDrain
       ANY_ROLE swarmd.v1.Capacity ListNodeCapacities
       ANY_ROLE swarmd.v1.Usage ListUsage
+      ANY_ROLE swarmd.v1.LocalVolumes ListLocalVolumes
+      MEMBER swarmd.v1.VolumeHomes CreateHomes SetHome RemoveLocalVolume
+      OPERATOR swarmd.v1.VolumeHomes MoveHomes
       MEMBER swarmd.v1.Audit ReadAudit
       ANYBODY swarmd.v1.Access GetRights
       MEMBER swarmd.v1.Access TestDeployment

@@ -20,7 +20,9 @@ import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.rollout.SlotVersions;
+import io.swarmd.model.sticky.DataHome;
 import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.update.SpecChange;
 import io.swarmd.store.Index;
@@ -30,8 +32,10 @@ import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredObjects;
 import io.swarmd.store.access.TeamHoldings;
 import io.swarmd.store.access.VisibleObjects;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -43,6 +47,9 @@ import java.util.stream.Stream;
  * before and after a write, so no call has to. A rejection rolls back everything.
  */
 final class CheckedTransaction implements Transaction {
+
+  /** No quota counts them, and they outlive services. */
+  private static final int MOST_HOMES = 1000;
 
   private final Transaction head;
   private final User user;
@@ -70,7 +77,9 @@ final class CheckedTransaction implements Transaction {
 
   @Override
   public <T extends Message> T create(Table<T> table, T object) {
-    if (!isHistory(object) && !object.equals(ServiceHistory.EXTENSION)) {
+    if (object instanceof Resource resource && isOwnHome(resource)) {
+      checkNewHome(resource);
+    } else if (!isHistory(object) && !object.equals(ServiceHistory.EXTENSION) && !object.equals(VolumeHome.EXTENSION)) {
       Team team = owner("create", table, object);
       checkName(team, table, object);
       checkFields(team, table.defaultInstance(), object);
@@ -106,7 +115,7 @@ final class CheckedTransaction implements Transaction {
     T old = stored(table, id);
     if (old instanceof Node node) {
       checkRemoval(node);
-    } else if (!isHistory(old)) {
+    } else if (!isHistory(old) && !(old instanceof Resource resource && isOwnHome(resource))) {
       owner("remove", table, old);
       checkUnused(table, old);
     }
@@ -225,11 +234,39 @@ final class CheckedTransaction implements Transaction {
     }
   }
 
-  /** Members may let a sticky slot of their own forget its node. */
+  private boolean isOwnHome(Resource resource) {
+    return VolumeHome.of(resource).isPresent() && visible.owns(resource);
+  }
+
+  private void checkNewHome(Resource home) {
+    Optional<Team> team = visible.teamOf(home);
+    if (head.find(Index.RESOURCE_BY_KIND, Index.kindKey(VolumeHome.KIND)).stream()
+        .filter(other -> visible.teamOf(other).equals(team)).count() >= MOST_HOMES) {
+      throw Refusal.of(Status.PERMISSION_DENIED, "team " + team.orElseThrow().getName() + " may not have more than " + MOST_HOMES
+          + " volumes with a home: remove some");
+    }
+  }
+
+  /** Members set and forget the nodes of their own slots and volumes. Operators say where a volume moves to. */
   private void checkResource(Resource old, Resource changed) {
-    boolean forgets = visible.owns(old) && SlotHome.of(old).map(home -> home.forgotten().resource(Optional.of(old)))
-        .filter(forgotten -> forgotten.equals(Table.RESOURCE.withMeta(changed, old.getMeta()))).isPresent();
-    if (!forgets && !isHistory(old)) {
+    Resource asked = Table.RESOURCE.withMeta(changed, old.getMeta());
+    Optional<Node> node = DataHome.of(asked).flatMap(home -> head.get(Table.NODE, home.nodeId()));
+    List<Resource> allowed = new ArrayList<>();
+    SlotHome.of(old).filter(_ -> visible.owns(old)).ifPresent(slot -> {
+      allowed.add(slot.forgotten().resource(Optional.of(old)));
+      node.ifPresent(given -> allowed.add(SlotHome.on(given, slot.serviceId(), slot.slot()).given(old)));
+    });
+    VolumeHome.of(old).ifPresent(volume -> {
+      List<VolumeHome> homes = new ArrayList<>();
+      if (visible.owns(old)) {
+        homes.addAll(List.of(volume, volume.forgotten(old)));
+        node.ifPresent(given -> homes.addAll(List.of(volume.on(given), volume.forgotten(old).on(given))));
+      }
+      VolumeHome.of(asked).filter(home -> rights.operator() && head.get(Table.NODE, home.movesTo()).isPresent())
+          .ifPresent(home -> homes.add(volume.movingTo(home.movesTo())));
+      homes.forEach(home -> allowed.add(home.resource(Optional.of(old))));
+    });
+    if (!allowed.contains(asked) && !isHistory(old)) {
       throw Refusal.denied(user, "change resource " + old.getAnnotations().getName() + ": that is for admins");
     }
   }
@@ -276,7 +313,8 @@ final class CheckedTransaction implements Transaction {
   /** What the caller may write comes whole, so that no blanks are written back. */
   private <T extends Message> Optional<T> readable(T object) {
     boolean whole = visible.owns(object)
-        || rights.operator() && (object instanceof Node || object instanceof Cluster || object instanceof Task)
+        || rights.operator() && (object instanceof Node || object instanceof Cluster || object instanceof Task
+            || object instanceof Resource resource && VolumeHome.of(resource).isPresent())
         || isHistory(object) && writtenServices.contains(((Resource) object).getId());
     return whole ? Optional.of(object) : visible.shown(object);
   }

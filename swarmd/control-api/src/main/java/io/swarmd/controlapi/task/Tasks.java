@@ -12,12 +12,12 @@ import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.listing.Listing;
 import io.swarmd.controlapi.listing.Runtimes;
 import io.swarmd.model.drift.TaskDrift;
-import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.home.Homes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -49,12 +49,12 @@ public final class Tasks {
         .result()).build();
   }
 
-  /** Deletes the task immediately, in any state. One that may still write the data of a sticky slot has to stop first. */
+  /** Deletes the task immediately, in any state. One that may still write data that has a home has to stop first. */
   public Function<Transaction, RemoveTaskResponse> remove(RemoveTaskRequest request) {
     Refusal.unlessGiven(request.getTaskId());
     return tx -> {
       Task task = find(tx, request.getTaskId());
-      if (TaskStates.onAgent(task) && Sticky.isOn(tx.get(Table.SERVICE, task.getServiceId()))) {
+      if (TaskStates.onAgent(task) && Homes.keepsData(task, tx)) {
         tx.update(Table.TASK, TaskStates.desire(task, TaskState.REMOVE));
       } else {
         tx.delete(Table.TASK, request.getTaskId());

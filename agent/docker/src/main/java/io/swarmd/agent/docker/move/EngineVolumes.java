@@ -12,6 +12,7 @@ import io.swarmd.agent.system.SystemCalls;
 import io.swarmd.api.v1.SlotVolume;
 import io.swarmd.api.v1.VolumeListing;
 import io.swarmd.images.HttpMessages;
+import io.swarmd.model.sticky.VolumeHome;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -32,6 +33,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -66,7 +68,14 @@ final class EngineVolumes {
   /** A container that mounts a volume. */
   record User(String id, String name, boolean runs, JsonNode labels) {
 
+    boolean isTask() {
+      return labels.has("com.docker.swarm.task.id");
+    }
+
     boolean isTaskOf(SlotVolume volume) {
+      if (VolumeHome.isDataId(volume.getDataId())) {
+        return isTask();
+      }
       return labels.path("com.docker.swarm.service.id").asText().equals(volume.getServiceId())
           && labels.path("com.docker.swarm.task.name").asText()
               .endsWith("." + volume.getSlot() + "." + labels.path("com.docker.swarm.task.id").asText());
@@ -135,13 +144,23 @@ final class EngineVolumes {
    * @throws IllegalStateException if any other container mounts it; nothing is removed then
    */
   void remove(SlotVolume volume) {
-    List<User> users = users(volume.getName());
-    users.stream().filter(user -> user.runs() || !user.isTaskOf(volume)).findFirst().ifPresent(user -> {
-      throw new IllegalStateException("container " + user.name() + " uses the old copy on this node: remove that container");
+    remove(volume.getName(), user -> user.isTaskOf(volume), "the old copy");
+  }
+
+  /**
+   * The same for any volume.
+   *
+   * @param mayGo accepts the ended containers that may go with it
+   * @param what names the volume in the error
+   */
+  void remove(String name, Predicate<User> mayGo, String what) {
+    List<User> users = users(name);
+    users.stream().filter(user -> user.runs() || !mayGo.test(user)).findFirst().ifPresent(user -> {
+      throw new IllegalStateException("container " + user.name() + " uses " + what + " on this node: remove that container");
     });
     removeHelpers();
     users.forEach(user -> removeIfThere(client -> client.removeContainerCmd(user.id()).withRemoveVolumes(false).exec()));
-    removeIfThere(client -> client.removeVolumeCmd(volume.getName()).exec());
+    removeIfThere(client -> client.removeVolumeCmd(name).exec());
   }
 
   private void removeIfThere(Function<DockerClient, Void> removal) {

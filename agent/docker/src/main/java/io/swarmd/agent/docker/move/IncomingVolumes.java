@@ -10,6 +10,7 @@ import io.swarmd.api.v1.VolumeBegin;
 import io.swarmd.api.v1.VolumeRecord;
 import io.swarmd.api.v1.VolumeRecord.State;
 import io.swarmd.model.sticky.SlotVolumes;
+import io.swarmd.model.sticky.VolumeHome;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -87,7 +88,7 @@ public final class IncomingVolumes {
       int position = i;
       String name = mounts.get(i).getSource();
       try {
-        if (SlotVolumes.moves(mounts.get(i))) {
+        if (SlotVolumes.copies(task, i)) {
           moves.exclusively(name, () -> copy(position));
         }
       } catch (IOException | RuntimeException failure) {
@@ -154,7 +155,7 @@ public final class IncomingVolumes {
   }
 
   private boolean isOfSlot(VolumeRecord record) {
-    return record.getState() == State.PARTIAL
+    return record.getState() == State.PARTIAL || VolumeHome.isDataId(record.getVolume().getDataId())
         || (record.getVolume().getServiceId().equals(task.getServiceId()) && record.getVolume().getSlot() == task.getSlot());
   }
 

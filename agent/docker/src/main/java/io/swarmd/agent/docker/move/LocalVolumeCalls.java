@@ -1,0 +1,128 @@
+package io.swarmd.agent.docker.move;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.swarmd.agent.docker.engine.Engine;
+import io.swarmd.api.v1.LocalVolumesCall;
+import io.swarmd.api.v1.NodeVolumes;
+import io.swarmd.api.v1.VolumeCopy;
+import io.swarmd.model.sticky.VolumeNames;
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Tells a manager which volumes the Engine has, and deletes those that a user removes. Calls block and are thread-safe. */
+public final class LocalVolumeCalls {
+
+  /** For all volumes of one answer. A manager waits for ten seconds. */
+  private static final Duration MEASURING = Duration.ofSeconds(5);
+  /** What an Engine calls a volume that was given no name. */
+  private static final Pattern NAMELESS = Pattern.compile("[0-9a-f]{64}");
+
+  private final Engine engine;
+  private final VolumeMoves moves;
+
+  public LocalVolumeCalls(Engine engine, VolumeMoves moves) {
+    this.engine = engine;
+    this.moves = moves;
+  }
+
+  public NodeVolumes answer(LocalVolumesCall call) throws IOException {
+    Set<String> names = Set.copyOf(call.getNamesList());
+    List<JsonNode> volumes = engine.json("/volumes").path("Volumes").valueStream().filter(volume -> names.isEmpty()
+        ? !NAMELESS.matcher(volume.path("Name").asText()).matches() : names.contains(volume.path("Name").asText())).toList();
+    NodeVolumes.Builder answer = NodeVolumes.newBuilder();
+    if (call.getRemove()) {
+      for (String name : volumes.stream().map(volume -> volume.path("Name").asText()).filter(names::contains).toList()) {
+        moves.exclusively(name, () -> moves.volumes().remove(name, EngineVolumes.User::isTask, "the volume"));
+        answer.addVolumesBuilder().setName(name);
+      }
+      return answer.build();
+    }
+    List<JsonNode> others = engine.json("/containers/json").valueStream()
+        .filter(container -> !container.path("Labels").has("com.docker.swarm.task.id")).toList();
+    long end = System.nanoTime() + MEASURING.toNanos();
+    for (int at = 0; at < volumes.size(); at++) {
+      JsonNode volume = volumes.get(at);
+      VolumeCopy.Builder copy = withWriters(volume.path("Name").asText(), others).setDriver(volume.path("Driver").asText());
+      volume.path("Options").properties().forEach(option -> copy.putOptions(option.getKey(), option.getValue().asText()));
+      if (call.getMeasure() && engine.isOnThisMachine() && VolumeNames.isLocal(copy.getDriver(), copy.getOptionsMap())) {
+        // A huge volume leaves time for the others.
+        long share = (end - System.nanoTime()) / (at == volumes.size() - 1 ? 1 : 2);
+        measure(Path.of(copy.getOptionsOrDefault("device", volume.path("Mountpoint").asText())), System.nanoTime() + share, copy);
+      }
+      answer.addVolumes(copy);
+    }
+    names.stream().filter(VolumeNames::isFolder).sorted().map(folder -> withWriters(folder, others))
+        .filter(copy -> copy.getContainersCount() > 0).forEach(answer::addVolumes);
+    return answer.build();
+  }
+
+  private static VolumeCopy.Builder withWriters(String name, List<JsonNode> containers) {
+    VolumeCopy.Builder copy = VolumeCopy.newBuilder().setName(name);
+    String field = VolumeNames.isFolder(name) ? "Source" : "Name";
+    for (JsonNode container : containers) {
+      if (container.path("Mounts").valueStream()
+          .anyMatch(mount -> mount.path(field).asText().equals(VolumeNames.source(name)) && mount.path("RW").asBoolean(true))) {
+        copy.addContainers(container.path("Names").path(0).asText().replaceFirst("^/", ""))
+            .setComposeProject(container.path("Labels").path("com.docker.compose.project").asText(copy.getComposeProject()));
+      }
+    }
+    return copy;
+  }
+
+  /** Sets nothing unless all files were seen in time. Links are not followed. */
+  private static void measure(Path directory, long endNanos, VolumeCopy.Builder copy) {
+    FileSum sum = new FileSum(directory, endNanos);
+    try {
+      Files.walkFileTree(directory, sum);
+    } catch (IOException unreadable) {
+      return;
+    }
+    copy.setMeasured(true).setSize(sum.bytes).setChangedSeconds(sum.changedSeconds);
+  }
+
+  private static final class FileSum extends SimpleFileVisitor<Path> {
+
+    private final Path root;
+    private final long endNanos;
+    private long bytes;
+    private long changedSeconds;
+
+    FileSum(Path root, long endNanos) {
+      this.root = root;
+      this.endNanos = endNanos;
+    }
+
+    @Override
+    public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) throws IOException {
+      return visitFile(directory, attributes);
+    }
+
+    @Override
+    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+      if (System.nanoTime() - endNanos > 0) {
+        throw new IOException("too many files");
+      }
+      bytes += attributes.isRegularFile() ? attributes.size() : 0;
+      changedSeconds = Math.max(changedSeconds, attributes.lastModifiedTime().toInstant().getEpochSecond());
+      return FileVisitResult.CONTINUE;
+    }
+
+    /** A task may delete files meanwhile. */
+    @Override
+    public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
+      if (failure instanceof NoSuchFileException && !file.equals(root)) {
+        return FileVisitResult.CONTINUE;
+      }
+      throw failure;
+    }
+  }
+}

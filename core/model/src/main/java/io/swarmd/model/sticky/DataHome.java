@@ -1,0 +1,33 @@
+package io.swarmd.model.sticky;
+
+import io.swarmd.api.Resource;
+import java.util.Optional;
+
+/** The stored node that has some data of a task: that of its sticky slot, or of a volume that it mounts. Pure. */
+public sealed interface DataHome permits SlotHome, VolumeHome {
+
+  /** Empty for other resources. */
+  static Optional<DataHome> of(Resource resource) {
+    return SlotHome.of(resource).map(DataHome.class::cast).or(() -> VolumeHome.of(resource));
+  }
+
+  /** Id and name of its resource. */
+  String id();
+
+  /** Empty while the next task decides. */
+  String nodeId();
+
+  /** The node's name when this was stored, for the time after its removal. */
+  String nodeName();
+
+  /** What the node has, as the error of a waiting task says it. */
+  String contents();
+
+  /** The resource to store, with the version of the one that it replaces. */
+  Resource resource(Optional<Resource> stored);
+
+  /** Whether the next task decides. */
+  default boolean isForgotten() {
+    return nodeId().isEmpty();
+  }
+}

@@ -1,0 +1,120 @@
+package io.swarmd.model.sticky;
+
+import io.swarmd.api.Annotations;
+import io.swarmd.api.Extension;
+import io.swarmd.api.Node;
+import io.swarmd.api.Resource;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.time.WireTime;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.zip.CRC32;
+
+/**
+ * The node that has a local volume or a data folder. It goes by the name, so it outlives services, and all that mount the volume
+ * share it (orchestration sheet, 24.8). The values are the labels of a resource. Pure.
+ *
+ * @param name as {@link VolumeNames} gives it
+ * @param movesTo the node that the volume is to be copied to while its own is drained; else empty
+ * @param carrier the task that copies it; empty if none was assigned since a task last went to the home
+ * @param generation changes when a user sets or forgets the node, as the data there is then other data
+ */
+public record VolumeHome(String name, String nodeId, String nodeName, String movesTo, String carrier, String generation)
+    implements DataHome {
+
+  /** The kind of the resources. */
+  public static final String KIND = "swarmd.volume-home";
+  /** Resources need an extension with the name of their kind. */
+  public static final Extension EXTENSION = Extension.newBuilder().setId(KIND)
+      .setAnnotations(Annotations.newBuilder().setName(KIND))
+      .setDescription("Nodes that have local volumes, kept by managers").build();
+
+  private static final String VOLUME = "volume";
+  private static final String NODE = "node";
+  private static final String NODE_NAME = "node-name";
+  private static final String MOVES_TO = "moves-to";
+  private static final String CARRIER = "carrier";
+  private static final String GENERATION = "generation";
+  private static final String DATA_ID_PREFIX = "volume/";
+
+  /** A new home, whose node the first task decides. */
+  public static VolumeHome undecided(String name) {
+    return new VolumeHome(name, "", "", "", "", "");
+  }
+
+  /** Id and name of the volume's resource. The sum keeps apart names that differ in case only, which the store does not. */
+  public static String id(String name) {
+    CRC32 sum = new CRC32();
+    sum.update(name.getBytes(StandardCharsets.UTF_8));
+    return KIND + "." + name + "." + HexFormat.of().toHexDigits((int) sum.getValue());
+  }
+
+  @Override
+  public String id() {
+    return id(name);
+  }
+
+  /** Empty for other resources. */
+  public static Optional<VolumeHome> of(Resource resource) {
+    if (!resource.getKind().equals(KIND)) {
+      return Optional.empty();
+    }
+    Annotations stored = resource.getAnnotations();
+    return Optional.of(new VolumeHome(stored.getLabelsOrDefault(VOLUME, ""), stored.getLabelsOrDefault(NODE, ""),
+        stored.getLabelsOrDefault(NODE_NAME, ""), stored.getLabelsOrDefault(MOVES_TO, ""), stored.getLabelsOrDefault(CARRIER, ""),
+        stored.getLabelsOrDefault(GENERATION, ""))).filter(home -> home.id().equals(resource.getId()));
+  }
+
+  /** As {@link SlotHome#dataId}, for the resource of a volume. */
+  public static String dataId(Resource stored) {
+    return DATA_ID_PREFIX + WireTime.instant(stored.getMeta().getCreatedAt()) + "/"
+        + stored.getAnnotations().getLabelsOrDefault(GENERATION, "");
+  }
+
+  /** Whether the data goes by the name of its volume, and not by a slot. */
+  public static boolean isDataId(String dataId) {
+    return dataId.startsWith(DATA_ID_PREFIX);
+  }
+
+  @Override
+  public String contents() {
+    return VolumeNames.describe(name);
+  }
+
+  /** The same data on this node, and no move. */
+  public VolumeHome on(Node node) {
+    return new VolumeHome(name, node.getId(), NodeName.of(node), "", "", generation);
+  }
+
+  /** The same data on the node of another volume. */
+  public VolumeHome beside(VolumeHome other) {
+    return new VolumeHome(name, other.nodeId, other.nodeName, "", "", generation);
+  }
+
+  public VolumeHome movingTo(String target) {
+    return new VolumeHome(name, nodeId, nodeName, target, carrier, generation);
+  }
+
+  public VolumeHome carriedBy(String taskId) {
+    return new VolumeHome(name, nodeId, nodeName, movesTo, taskId, generation);
+  }
+
+  /**
+   * The home without a node. Copies from before no longer count as old copies of it.
+   *
+   * @param stored its present resource
+   */
+  public VolumeHome forgotten(Resource stored) {
+    return new VolumeHome(name, "", "", "", "", Long.toString(stored.getMeta().getVersion().getIndex()));
+  }
+
+  @Override
+  public Resource resource(Optional<Resource> stored) {
+    Annotations.Builder labels = Annotations.newBuilder().setName(id()).putLabels(VOLUME, name).putLabels(NODE, nodeId)
+        .putLabels(NODE_NAME, nodeName).putLabels(MOVES_TO, movesTo).putLabels(CARRIER, carrier)
+        .putLabels(GENERATION, generation);
+    return stored.map(Resource::toBuilder).orElseGet(() -> Resource.newBuilder().setId(id()).setKind(KIND))
+        .setAnnotations(labels).build();
+  }
+}

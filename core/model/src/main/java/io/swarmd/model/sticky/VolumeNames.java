@@ -1,0 +1,151 @@
+package io.swarmd.model.sticky;
+
+import io.swarmd.api.Annotations;
+import io.swarmd.api.Driver;
+import io.swarmd.api.Mount;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.service.Stack;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/**
+ * The names by which mounts find their homes (orchestration sheet, 24.8). A volume has its own. A folder has {@code STACK:PATH},
+ * so that it binds no other stack that mounts the same path. Pure.
+ */
+public final class VolumeNames {
+
+  /** On a volume: {@code false} lets its tasks start on any node. */
+  public static final String LABEL = "swarmd.home";
+  /** Gives each slot a volume of its own. */
+  public static final String SLOT_TEMPLATE = "{{.Task.Slot}}";
+
+  private static final Pattern SLOT = Pattern.compile("\\{\\{ *\\.Task\\.Slot *}}");
+  private static final Pattern SERVICE = Pattern.compile("\\{\\{ *\\.Service\\.Name *}}");
+  private static final Pattern VALID = Pattern.compile("[a-zA-Z0-9][\\w.-]{0,254}(:/\\P{Cc}{0,1024})?");
+  /** Further slots get no homes. */
+  private static final int MOST_SLOTS = 1000;
+
+  private VolumeNames() {}
+
+  /** Whether a home may have this name. */
+  public static boolean isValid(String name) {
+    return VALID.matcher(name).matches();
+  }
+
+  public static boolean isFolder(String name) {
+    return name.contains(":");
+  }
+
+  /** The path of a folder; else the name itself. */
+  public static String source(String name) {
+    return name.substring(name.indexOf(':') + 1);
+  }
+
+  /** Such as "volume shop_db" or "folder /srv/shop/data". */
+  public static String describe(String name) {
+    return (isFolder(name) ? "folder " : "volume ") + source(name);
+  }
+
+  /** What decides which team owns it. */
+  public static Annotations owner(String name) {
+    return (isFolder(name) ? Annotations.newBuilder().putLabels(Stack.LABEL, name.substring(0, name.indexOf(':')))
+        : Annotations.newBuilder().setName(name)).build();
+  }
+
+  /** Whether a volume with this driver is on the disk of its node. A device is not, unless it is a folder that is bound. */
+  public static boolean isLocal(String driver, Map<String, String> options) {
+    return (driver.isEmpty() || driver.equals("local"))
+        && (!options.containsKey("device") || options.getOrDefault("o", "").matches("(.*,)?r?bind(,.*)?"));
+  }
+
+  /** The name of what a slot mounts, whether or not it can have a home. Empty if it depends on the task or the node. */
+  public static Optional<String> mounted(Mount mount, Annotations service, long slot) {
+    String name = switch (mount.getType()) {
+      case VOLUME -> mount.getSource();
+      case BIND -> Stack.of(service).isEmpty() ? "" : Stack.of(service) + ":" + mount.getSource();
+      default -> "";
+    };
+    if (name.contains("{{")) {
+      name = SERVICE.matcher(SLOT.matcher(name).replaceAll(Long.toUnsignedString(slot)))
+          .replaceAll(Matcher.quoteReplacement(service.getName()));
+    }
+    return name.isEmpty() || name.contains("{{") ? Optional.empty() : Optional.of(name);
+  }
+
+  /** The names of a mount for all slots of a service. */
+  public static List<String> mounted(Mount mount, ServiceSpec service) {
+    Annotations labels = service.getAnnotations();
+    long slots = !isOfSlot(mount) ? 1
+        : Schedule.isSet(labels) ? 0 : Math.clamp(service.getReplicated().getReplicas(), 0, MOST_SLOTS);
+    return LongStream.rangeClosed(1, slots).mapToObj(slot -> mounted(mount, labels, slot)).flatMap(Optional::stream).toList();
+  }
+
+  /** Whether each slot has its own. */
+  public static boolean isOfSlot(Mount mount) {
+    return SLOT.matcher(mount.getSource()).find();
+  }
+
+  /**
+   * Whether a home counts for this mount. Global services have a volume on each node, and so have several sticky slots that
+   * write to one name.
+   */
+  public static boolean followsHome(Mount mount, ServiceSpec service) {
+    Driver driver = mount.getVolumeOptions().getDriverConfig();
+    return (mount.getType() == Mount.Type.VOLUME || mount.getType() == Mount.Type.BIND) && !hasOptedOut(mount)
+        && isLocal(driver.getName(), driver.getOptionsMap()) && !ServiceMode.of(service).everyNode()
+        && !(Sticky.isOn(service) && Sticky.hasSeveralSlots(service) && !mount.getReadonly() && !isOfSlot(mount));
+  }
+
+  public static boolean hasOptedOut(Mount mount) {
+    return mount.getVolumeOptions().getLabelsOrDefault(LABEL, "").equalsIgnoreCase("false");
+  }
+
+  /** The names whose homes count for a service. */
+  public static List<String> of(ServiceSpec service) {
+    return service.getTask().getContainer().getMountsList().stream().filter(mount -> followsHome(mount, service))
+        .flatMap(mount -> mounted(mount, service).stream()).distinct().toList();
+  }
+
+  /**
+   * Divides names into groups that need one node, because a task mounts several of them.
+   *
+   * @param counts leaves out names, which then join nothing
+   */
+  public static List<SortedSet<String>> groups(Collection<ServiceSpec> services, Predicate<String> counts) {
+    Map<String, SortedSet<String>> groups = new TreeMap<>();
+    for (ServiceSpec service : services) {
+      Map<Integer, SortedSet<String>> slots = new TreeMap<>();
+      SortedSet<String> shared = new TreeSet<>();
+      service.getTask().getContainer().getMountsList().stream().filter(mount -> followsHome(mount, service)).forEach(mount -> {
+        List<String> names = mounted(mount, service);
+        IntStream.range(0, names.size()).filter(at -> counts.test(names.get(at))).forEach(at ->
+            (isOfSlot(mount) ? slots.computeIfAbsent(at, _ -> new TreeSet<>()) : shared).add(names.get(at)));
+      });
+      join(shared, groups);
+      slots.values().forEach(own -> {
+        own.addAll(shared);
+        join(own, groups);
+      });
+    }
+    return groups.entrySet().stream().filter(entry -> entry.getValue().first().equals(entry.getKey()))
+        .map(Map.Entry::getValue).toList();
+  }
+
+  private static void join(SortedSet<String> names, Map<String, SortedSet<String>> groups) {
+    SortedSet<String> joined = new TreeSet<>(names);
+    names.forEach(name -> joined.addAll(groups.getOrDefault(name, names)));
+    joined.forEach(name -> groups.put(name, joined));
+  }
+}

@@ -1,0 +1,81 @@
+package io.swarmd.store.home;
+
+import io.swarmd.api.Mount;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
+import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the homes of a task's data. Pure, and looks up by key only. */
+public final class Homes {
+
+  private Homes() {}
+
+  public static Optional<VolumeHome> named(String name, StoreView view) {
+    return view.get(Table.RESOURCE, VolumeHome.id(name)).flatMap(VolumeHome::of);
+  }
+
+  /** The home that counts for one mount of a task. */
+  public static Optional<VolumeHome> of(Task task, Mount mount, StoreView view) {
+    return VolumeNames.mounted(mount, task.getServiceAnnotations(), task.getSlot()).flatMap(name -> named(name, view))
+        .filter(_ -> VolumeNames.followsHome(mount, view.get(Table.SERVICE, task.getServiceId()).map(Service::getSpec)
+            .orElse(ServiceSpec.getDefaultInstance())));
+  }
+
+  /** The homes of a task's volumes and folders, in the order of its mounts. */
+  public static List<VolumeHome> of(Task task, StoreView view) {
+    List<Mount> mounts = task.getSpec().getContainer().getMountsList();
+    return mounts.isEmpty() ? List.of() : mounts.stream().flatMap(mount -> of(task, mount, view).stream()).distinct().toList();
+  }
+
+  /** The names of all that a task mounts, with or without a home. */
+  public static List<String> mountedBy(Task task) {
+    List<Mount> mounts = task.getSpec().getContainer().getMountsList();
+    return mounts.isEmpty() ? List.of() : mounts.stream()
+        .flatMap(mount -> VolumeNames.mounted(mount, task.getServiceAnnotations(), task.getSlot()).stream()).toList();
+  }
+
+  /** Whether the next task has to know when this one has really ended, as both would write the same data. */
+  public static boolean keepsData(Task task, StoreView view) {
+    return Sticky.isOn(view.get(Table.SERVICE, task.getServiceId())) || !of(task, view).isEmpty();
+  }
+
+  /** Whether the task's node is the home of its slot or of one of its volumes. */
+  public static boolean isAtHome(Task task, StoreView view) {
+    return slotsNode(task, view).filter(task.getNodeId()::equals).isPresent()
+        || of(task, view).stream().anyMatch(home -> home.nodeId().equals(task.getNodeId()));
+  }
+
+  /** The id of the node that is stored as the home of the task's slot. */
+  public static Optional<String> slotsNode(Task task, StoreView view) {
+    return SlotHome.nodeWithData(view.get(Table.RESOURCE, SlotHome.id(task.getServiceId(), task.getSlot())));
+  }
+
+  /**
+   * The id of the data that a task copies for a mount. Empty if its copy no longer counts: the home has changed, or another task
+   * may have written to the volume since.
+   */
+  public static Optional<String> copiedData(Task task, Mount mount, StoreView view) {
+    Optional<VolumeHome> volume = of(task, mount, view);
+    if (volume.isPresent()) {
+      return volume.filter(home -> home.nodeId().equals(task.getCopyFromNodeId()) && home.carrier().equals(task.getId()))
+          .flatMap(home -> view.get(Table.RESOURCE, home.id())).map(VolumeHome::dataId);
+    }
+    return slotsNode(task, view).filter(task.getCopyFromNodeId()::equals)
+        .flatMap(_ -> view.get(Table.RESOURCE, SlotHome.id(task.getServiceId(), task.getSlot()))).map(SlotHome::dataId);
+  }
+
+  /** The task that copies a volume now. */
+  public static Optional<Task> carrier(VolumeHome home, StoreView view) {
+    return view.get(Table.TASK, home.carrier())
+        .filter(task -> !task.getCopyFromNodeId().isEmpty() && TaskStates.onAgent(task) && TaskStates.wanted(task));
+  }
+}

@@ -1,0 +1,207 @@
+package io.swarmd.scheduler.sticky;
+
+import io.swarmd.api.Driver;
+import io.swarmd.api.Mount;
+import io.swarmd.api.Node;
+import io.swarmd.api.Resource;
+import io.swarmd.api.Task;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.sticky.DataHome;
+import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.sticky.SlotVolumes;
+import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.store.Index;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.Unit;
+import io.swarmd.store.home.Homes;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** The homes that bind a waiting task, and the rules by which they do (orchestration sheet, 24.3, 24.4 and 24.8). Pure. */
+final class TaskData {
+
+  private final Task task;
+  private final Sticky mode;
+  private final StoreView view;
+  private final Collection<Task> slot;
+  private final List<VolumeHome> volumes;
+  private final Optional<SlotHome> slotHome;
+  /** Those that have a node. */
+  private final List<DataHome> homes = new ArrayList<>();
+
+  TaskData(Task task, Sticky mode, StoreView view) {
+    this.task = task;
+    this.mode = mode;
+    this.view = view;
+    this.volumes = Homes.of(task, view);
+    this.slot = mode == Sticky.OFF ? List.of()
+        : view.find(Index.TASK_BY_SLOT, Index.slotKey(task.getServiceId(), task.getSlot(), ""));
+    this.slotHome = mode == Sticky.OFF ? Optional.empty()
+        : SlotHome.present(view.get(Table.RESOURCE, SlotHome.id(task.getServiceId(), task.getSlot())), slot, this::node)
+            .filter(home -> !home.isForgotten());
+    volumes.stream().filter(home -> !home.isForgotten()).forEach(homes::add);
+    // The slot stands for the data that has no home of its own. Without such data it follows its volumes.
+    slotHome.filter(_ -> homes.isEmpty() || mounts().stream().anyMatch(this::isOfSlotAlone)).ifPresent(homes::add);
+  }
+
+  private List<Mount> mounts() {
+    return task.getSpec().getContainer().getMountsList();
+  }
+
+  private Optional<Node> node(String id) {
+    return view.get(Table.NODE, id);
+  }
+
+  private boolean isOfSlotAlone(Mount mount) {
+    Driver driver = mount.getVolumeOptions().getDriverConfig();
+    return mount.getType() == Mount.Type.VOLUME && VolumeNames.isLocal(driver.getName(), driver.getOptionsMap())
+        && !VolumeNames.hasOptedOut(mount) && Homes.of(task, mount, view).isEmpty();
+  }
+
+  /** The ids of the resources and nodes whose changes may change the destination. */
+  Set<String> dependencies() {
+    Set<String> ids = new LinkedHashSet<>();
+    ids.add(SlotHome.id(task.getServiceId(), task.getSlot()));
+    Homes.mountedBy(task).forEach(name -> ids.add(VolumeHome.id(name)));
+    homes.forEach(home -> ids.addAll(List.of(home.nodeId(), home.nodeName(), movesTo(home))));
+    return ids;
+  }
+
+  Destination destination() {
+    Destination free = homes.isEmpty() ? new Destination.Anywhere() : fromHomes();
+    return free instanceof Destination.Absent ? free : inTheWay(free)
+        .<Destination>map(other -> new Destination.Occupied(other.getNodeId(), other.getId())).orElse(free);
+  }
+
+  private Destination fromHomes() {
+    List<DataHome> leaving = homes.stream().filter(home -> NodeFitness.losesTasks(node(home.nodeId()))).toList();
+    Optional<DataHome> stuck = leaving.stream().filter(home -> !mayLeave(home)).findFirst();
+    if (stuck.isPresent()) {
+      return absent(stuck.get());
+    }
+    Function<DataHome, String> wanted = home -> leaving.contains(home) ? movesTo(home) : home.nodeId();
+    List<DataHome> deciding = homes.stream().filter(home -> !wanted.apply(home).isEmpty()).toList();
+    Optional<Destination> apart = apart(deciding, wanted).or(() -> apart(leaving, DataHome::nodeId));
+    if (apart.isPresent()) {
+      return apart.get();
+    }
+    Optional<Destination.Copy> copy = leaving.stream().findFirst().map(home -> copyFrom(home.nodeId()));
+    if (deciding.isEmpty()) {
+      return new Destination.Away(copy.orElseThrow());
+    }
+    DataHome first = deciding.getFirst();
+    String target = wanted.apply(first);
+    String because = (leaving.contains(first) ? "is to get " : "has ") + first.contents();
+    return NodeFitness.losesTasks(node(target))
+        ? new Destination.Absent(target, Destination.waitsFor(NodeName.of(node(target), target), because, loss(node(target))))
+        : new Destination.Home(target, because, copy);
+  }
+
+  private static String movesTo(DataHome home) {
+    return home instanceof VolumeHome volume ? volume.movesTo() : "";
+  }
+
+  private boolean isToMove(DataHome home) {
+    return !(home instanceof VolumeHome volume && VolumeNames.isFolder(volume.name()))
+        && (mode == Sticky.MOVE || !movesTo(home).isEmpty());
+  }
+
+  private boolean mayLeave(DataHome home) {
+    return isToMove(home) && node(home.nodeId()).filter(node -> !NodeFitness.down(node) && Sticky.copies(node)).isPresent();
+  }
+
+  private Destination absent(DataHome home) {
+    Optional<Node> node = node(home.nodeId());
+    String name = NodeName.of(node, home.nodeName());
+    String why = loss(node);
+    if (node.filter(found -> !NodeFitness.down(found)).isPresent()) {
+      why += isToMove(home) ? ", and has no swarmd that could send the data" : "";
+    } else if (view.byName(Table.NODE, name).stream().anyMatch(other -> !NodeFitness.down(other))) {
+      why += "; another node has that name now: if it has the data, run \"swarmctl " + (home instanceof VolumeHome volume
+          ? "volume home " + volume.name() : "service home " + task.getServiceAnnotations().getName() + "." + task.getSlot())
+          + " " + name + "\"";
+    }
+    return new Destination.Absent(home.nodeId(), Destination.waitsFor(name, "has " + home.contents(), why));
+  }
+
+  private static String loss(Optional<Node> node) {
+    return node.isEmpty() ? "it was removed from the swarm" : NodeFitness.down(node.get()) ? "it is down" : "it is drained";
+  }
+
+  /** Empty if all name one node. */
+  private Optional<Destination> apart(List<DataHome> all, Function<DataHome, String> nodeOf) {
+    Function<DataHome, String> text = home -> home.contents() + " on " + NodeName.of(node(nodeOf.apply(home)), home.nodeName());
+    return all.stream().filter(home -> !nodeOf.apply(home).equals(nodeOf.apply(all.getFirst()))).findFirst()
+        .map(other -> new Destination.Absent(nodeOf.apply(other),
+            "waits for its data to be on one node: it needs " + text.apply(all.getFirst()) + " and " + text.apply(other)));
+  }
+
+  /** Volumes that another task has brought to the new node are left out. One that no task had yet goes along. */
+  private Destination.Copy copyFrom(String source) {
+    List<Mount> named = SlotVolumes.named(mode.in(task)).getSpec().getContainer().getMountsList();
+    List<Integer> movable = IntStream.range(0, named.size()).filter(at -> SlotVolumes.moves(named.get(at))).boxed().toList();
+    boolean slotLeaves = mode == Sticky.MOVE && slotHome.filter(home -> home.nodeId().equals(source)).isPresent();
+    List<Integer> copied = movable.stream().filter(at -> Homes.of(task, mounts().get(at), view)
+        .map(home -> home.isForgotten() || home.nodeId().equals(source)).orElse(slotLeaves)).toList();
+    return new Destination.Copy(source, copied.equals(movable) ? List.of() : copied);
+  }
+
+  private Optional<Task> inTheWay(Destination free) {
+    return slot.stream().filter(this::mayRun).findFirst()
+        .or(() -> free.copy().flatMap(_ -> volumes.stream().flatMap(home -> Homes.carrier(home, view).stream()).findFirst()))
+        .or(() -> volumes.stream().filter(home -> !home.isForgotten())
+            .flatMap(home -> user(home, free.copy().filter(copy -> copy.sourceId().equals(home.nodeId())).isPresent()).stream())
+            .findFirst());
+  }
+
+  /**
+   * A volume is copied once no task has it. Else a task waits only for those that it replaces: the ones of its service that are
+   * to stop, and the ones of removed services.
+   */
+  private Optional<Task> user(VolumeHome home, boolean copies) {
+    return view.find(Index.TASK_BY_NODE, home.nodeId()).stream().filter(TaskStates::onAgent)
+        .filter(other -> copies || (other.getServiceId().equals(task.getServiceId()) ? !TaskStates.wanted(other)
+            : view.get(Table.SERVICE, other.getServiceId()).isEmpty()))
+        .filter(other -> Homes.mountedBy(other).contains(home.name())).findFirst();
+  }
+
+  /** What is to stop on a lost node has no data that counts, unless that node is the home. Then the slot waits for it anyway. */
+  private boolean mayRun(Task other) {
+    return TaskStates.onAgent(other)
+        && (TaskStates.wanted(other) || node(other.getNodeId()).filter(node -> !NodeFitness.down(node)).isPresent());
+  }
+
+  /** The writes that store the homes when the task is assigned. A task that goes to a home ends any move from there. */
+  List<Unit.Write> storing(Destination destination, Node chosen) {
+    Optional<Node> source = destination.copy().flatMap(copy -> node(copy.sourceId()));
+    List<Unit.Write> writes = new ArrayList<>();
+    for (VolumeHome home : volumes) {
+      VolumeHome placed = source.isEmpty() || home.nodeId().equals(chosen.getId()) || VolumeNames.isFolder(home.name())
+          ? home.on(chosen)
+          : (home.isForgotten() ? home.on(source.get()).movingTo(chosen.getId()) : home).carriedBy(task.getId());
+      if (!placed.equals(home)) {
+        writes.add(new Unit.Update<>(Table.RESOURCE, placed.resource(view.get(Table.RESOURCE, home.id()))));
+      }
+    }
+    if (mode != Sticky.OFF) {
+      SlotHome home = slotHome.filter(_ -> source.isPresent())
+          .orElseGet(() -> SlotHome.on(source.orElse(chosen), task.getServiceId(), task.getSlot()));
+      Optional<Resource> stored = view.get(Table.RESOURCE, home.id());
+      if (!SlotHome.nodeWithData(stored).equals(Optional.of(home.nodeId()))) {
+        writes.addAll(Unit.storing(home.resource(stored), SlotHome.EXTENSION, view));
+      }
+    }
+    return writes;
+  }
+}

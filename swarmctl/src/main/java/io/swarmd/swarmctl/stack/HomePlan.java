@@ -1,0 +1,348 @@
+package io.swarmd.swarmctl.stack;
+
+import io.swarmd.api.Driver;
+import io.swarmd.api.Mount;
+import io.swarmd.api.Node;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.UpdateConfig.UpdateOrder;
+import io.swarmd.api.v1.ListLocalVolumesResponse;
+import io.swarmd.api.v1.LocalVolume;
+import io.swarmd.api.v1.VolumeCopy;
+import io.swarmd.api.v1.VolumeUser;
+import io.swarmd.model.constraint.Constraint;
+import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.service.Stack;
+import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.swarmctl.volume.LocalVolumes;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Decides which homes a deploy makes, and what speaks against it (orchestration sheet, 24.10). It changes nothing. */
+final class HomePlan {
+
+  /**
+   * Volumes that need one node.
+   *
+   * @param fresh those that have no node yet
+   * @param users the names of the services that mount them
+   * @param nodeId empty if any node will do
+   */
+  record Group(List<String> names, List<String> fresh, List<String> users, String nodeId, String nodeName) {}
+
+  private final Map<String, ServiceSpec> wanted;
+  private final Map<String, Service> stored;
+  private final ListLocalVolumesResponse answer;
+  private final Map<String, Node> nodes;
+  private final boolean typedOnManager;
+  private final boolean keepData;
+  private final Function<String, Optional<LocalVolume>> measured;
+  private final Map<String, LocalVolume> volumes;
+  private final List<Group> groups = new ArrayList<>();
+  private final Set<String> refusals = new LinkedHashSet<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
+
+  /**
+   * Decides.
+   *
+   * @param answer about all volumes and folders of the stack
+   * @param keepData whether volumes that services already use get homes too
+   * @param measured finds the sizes of a volume's copies, which takes time
+   */
+  HomePlan(Map<String, ServiceSpec> wanted, Map<String, Service> stored, ListLocalVolumesResponse answer, List<Node> nodes,
+      boolean typedOnManager, boolean keepData, Function<String, Optional<LocalVolume>> measured) {
+    this.wanted = wanted;
+    this.stored = stored;
+    this.answer = answer;
+    this.nodes = nodes.stream().collect(Collectors.toMap(Node::getId, node -> node));
+    this.typedOnManager = typedOnManager;
+    this.keepData = keepData;
+    this.measured = measured;
+    this.volumes = answer.getVolumesList().stream().collect(Collectors.toMap(LocalVolume::getName, volume -> volume));
+    answer.getVolumesList().forEach(this::checkCopies);
+    VolumeNames.groups(wanted.values(), this::mayHaveHome).forEach(names -> decide(names.stream().map(volumes::get).toList()));
+  }
+
+  List<Group> groups() {
+    return groups;
+  }
+
+  List<String> refusals() {
+    return List.copyOf(refusals);
+  }
+
+  List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  private static String name(ServiceSpec spec) {
+    return spec.getAnnotations().getName();
+  }
+
+  private static String what(LocalVolume volume) {
+    return VolumeNames.describe(volume.getName());
+  }
+
+  private String nodeName(String id) {
+    return NodeName.of(Optional.ofNullable(nodes.get(id)), answer.getVolumesList().stream()
+        .filter(volume -> volume.getNodeId().equals(id)).map(LocalVolume::getNodeName).findFirst().orElse(id));
+  }
+
+  private static Stream<Mount> mountsOf(ServiceSpec spec, LocalVolume volume) {
+    return spec.getTask().getContainer().getMountsList().stream()
+        .filter(mount -> VolumeNames.mounted(mount, spec).contains(volume.getName()));
+  }
+
+  private Optional<ServiceSpec> before(ServiceSpec spec) {
+    return Optional.ofNullable(stored.get(name(spec))).map(Service::getSpec);
+  }
+
+  private void checkCopies(LocalVolume volume) {
+    List<ServiceSpec> writers = wanted.values().stream()
+        .filter(spec -> mountsOf(spec, volume).anyMatch(mount -> !mount.getReadonly())).toList();
+    boolean begins = writers.stream().anyMatch(spec -> before(spec).filter(old -> mountsOf(old, volume).findAny().isPresent())
+        .isEmpty());
+    Optional<Driver> driver = wanted.values().stream().flatMap(spec -> mountsOf(spec, volume)).map(Mount::getVolumeOptions)
+        .filter(options -> options.containsLabels(Stack.LABEL)).map(Mount.VolumeOptions::getDriverConfig).findFirst();
+    for (VolumeCopy copy : volume.getCopiesList()) {
+      // A copy beside the home gets no task.
+      if (!volume.getNodeId().isEmpty() && !volume.getNodeId().equals(copy.getNodeId())) {
+        continue;
+      }
+      if (copy.getContainersCount() > 0 && !writers.isEmpty()) {
+        (begins ? refusals : warnings).add(what(volume) + " is in use on " + copy.getNodeName() + " by the container "
+            + String.join(", ", copy.getContainersList()) + ", and a task would write to it too: "
+            + (copy.getComposeProject().isEmpty() ? "stop that first"
+                : "first run \"docker compose down\" there, for the project " + copy.getComposeProject()));
+      }
+      if (driver.filter(asked -> differs(asked, copy)).isPresent()) {
+        warnings.add(copy.getNodeName() + " has " + what(volume) + " with another driver or other options, which tasks get in "
+            + "place of those in the file: give the volume a new name, or remove it there");
+      }
+    }
+  }
+
+  /** Options count only where a device is named: a node that gets a copy may add some of its own. */
+  private static boolean differs(Driver asked, VolumeCopy copy) {
+    boolean local = asked.getName().isEmpty() || asked.getName().equals("local");
+    return local != copy.getDriver().equals("local") || !asked.getOptionsMap().equals(copy.getOptionsMap())
+        && (!local || asked.containsOptions("device") || copy.containsOptions("device"));
+  }
+
+  private boolean mayHaveHome(String name) {
+    LocalVolume volume = volumes.get(name);
+    if (volume == null || volume.getHasHome()) {
+      return volume != null;
+    }
+    Optional<ServiceSpec> spread = wanted.values().stream().filter(spec -> isSpread(spec)
+        && mountsOf(spec, volume).anyMatch(mount -> VolumeNames.followsHome(mount, spec) && !VolumeNames.isOfSlot(mount)))
+        .findFirst();
+    spread.ifPresent(spec -> warnings.add(what(volume) + " gets no home, as the replicas of " + name(spec)
+        + " need several nodes: each node has its own data"));
+    return spread.isEmpty() && volume.getOwned()
+        && volume.getCopiesList().stream().allMatch(copy -> VolumeNames.isLocal(copy.getDriver(), copy.getOptionsMap()));
+  }
+
+  private static boolean isSpread(ServiceSpec spec) {
+    long most = spec.getTask().getPlacement().getMaxReplicas();
+    return most > 0 && most < spec.getReplicated().getReplicas();
+  }
+
+  private static boolean allows(ServiceSpec spec, Node node) {
+    return Constraint.allMatch(Constraint.parseOrNone(spec.getTask().getPlacement().getConstraintsList()), node);
+  }
+
+  private static boolean allAllow(List<ServiceSpec> users, Node node) {
+    return users.stream().allMatch(spec -> allows(spec, node));
+  }
+
+  /** Whether a service that stays already uses it without a home. It may rely on having one on each node. */
+  private boolean isFromBefore(LocalVolume volume) {
+    return !volume.getHasHome() && volume.getUsersList().stream().map(VolumeUser::getServiceName)
+        .anyMatch(user -> wanted.containsKey(user) || !stored.containsKey(user));
+  }
+
+  private static List<String> usedOn(LocalVolume volume) {
+    return volume.getUsersList().stream().flatMap(user -> user.getNodeIdsList().stream()).distinct().toList();
+  }
+
+  /** The sticky label has kept these on their node. A home changes nothing for them, and outlives the label and the service. */
+  private boolean areSticky(List<LocalVolume> old, List<LocalVolume> group) {
+    return old.stream().allMatch(volume -> usedOn(volume).size() == 1 && volume.getUsersList().stream()
+            .allMatch(user -> Sticky.isOn(Optional.ofNullable(stored.get(user.getServiceName())))))
+        && group.stream()
+            .flatMap(volume -> volume.getNodeId().isEmpty() ? usedOn(volume).stream() : Stream.of(volume.getNodeId()))
+            .distinct().count() == 1;
+  }
+
+  private void decide(List<LocalVolume> group) {
+    List<String> names = group.stream().map(LocalVolume::getName).toList();
+    List<ServiceSpec> users = wanted.values().stream().filter(spec -> !Collections.disjoint(VolumeNames.of(spec), names))
+        .toList();
+    List<LocalVolume> old = group.stream().filter(this::isFromBefore).toList();
+    if (!old.isEmpty() && !keepData && !areSticky(old, group)) {
+      leaveAlone(group, users);
+      return;
+    }
+    Map<String, LocalVolume> places = new LinkedHashMap<>();
+    group.stream().filter(volume -> !volume.getNodeId().isEmpty()).forEach(volume -> {
+      places.putIfAbsent(volume.getNodeId(), volume);
+      checkHome(volume);
+    });
+    Set<String> homes = Set.copyOf(places.keySet());
+    group.stream().filter(volume -> !volume.getHasHome())
+        .forEach(volume -> find(volume, users, homes).ifPresent(node -> places.putIfAbsent(node, volume)));
+    if (places.size() > 1) {
+      refusals.add(String.join(" and ", users.stream().map(HomePlan::name).toList()) + " would need " + places.entrySet().stream()
+          .map(place -> what(place.getValue()) + " on " + nodeName(place.getKey())).collect(Collectors.joining(" and "))
+          + ": bring the data to one node, by \"swarmctl node drain --move-data --to NODE\", or yourself and then"
+          + " \"swarmctl volume home NAME NODE\"");
+      return;
+    }
+    String nodeId = places.keySet().stream().findFirst().orElse("");
+    if (nodeId.isEmpty()) {
+      checkCommonNode(group.getFirst(), users);
+    } else {
+      users.stream().filter(spec -> homes.isEmpty() || before(spec).filter(was -> VolumeNames.of(was).containsAll(
+              VolumeNames.of(spec)) && was.getTask().getPlacement().getConstraintsList()
+              .equals(spec.getTask().getPlacement().getConstraintsList())).isEmpty())
+          .forEach(spec -> checkConstraints(spec, places.get(nodeId), nodeId));
+    }
+    users.forEach(spec -> group.forEach(volume -> warnOfWriters(spec, volume)));
+    groups.add(new Group(group.stream().filter(LocalVolume::getOwned).map(LocalVolume::getName).toList(),
+        group.stream().filter(volume -> volume.getOwned() && volume.getNodeId().isEmpty()).map(LocalVolume::getName).toList(),
+        users.stream().map(HomePlan::name).toList(), nodeId, nodeId.isEmpty() ? "" : nodeName(nodeId)));
+  }
+
+  /** A home for any volume of the group could take a service away from the data that it has. */
+  private void leaveAlone(List<LocalVolume> group, List<ServiceSpec> users) {
+    for (LocalVolume volume : group.stream().filter(each -> !each.getHasHome()).toList()) {
+      // A slot that becomes sticky keeps the node that it is on.
+      users.stream().filter(Sticky::isOn).forEach(spec -> volume.getUsersList().stream()
+          .filter(user -> user.getServiceName().equals(name(spec))).flatMap(user -> user.getNodeIdsList().stream())
+          .forEach(nodeId -> checkConstraints(spec, volume, nodeId)));
+      if (nodes.values().stream().filter(node -> users.stream().anyMatch(spec -> allows(spec, node))).count() > 1) {
+        warnings.add(what(volume) + " has no home, so a task may start on a node that lacks its data: deploy once with "
+            + StackCommands.KEEP_DATA.name() + " to keep it where it is used"
+            + (VolumeNames.isFolder(volume.getName()) ? "" : ", or give it the label " + VolumeNames.LABEL + "=false"));
+      }
+    }
+  }
+
+  private void checkHome(LocalVolume volume) {
+    Optional<Node> node = Optional.ofNullable(nodes.get(volume.getNodeId()));
+    if (NodeFitness.losesTasks(node)) {
+      warnings.add("tasks with " + what(volume) + " wait for " + volume.getNodeName() + ", which "
+          + (node.isEmpty() ? "was removed" : NodeFitness.down(node.get()) ? "is down" : "is drained")
+          + ": \"swarmctl volume home\" chooses another node, and \"swarmctl volume forget\" lets them start without the data");
+    } else if (volume.getUsersCount() == 0 && volume.getCopiesCount() > 0 && !VolumeNames.isFolder(volume.getName())
+        && volume.getCopiesList().stream().noneMatch(copy -> copy.getNodeId().equals(volume.getNodeId()))
+        && answer.getUnaskedList().stream().noneMatch(unasked -> unasked.getNodeId().equals(volume.getNodeId()))) {
+      refusals.add(what(volume) + " is not on its home " + volume.getNodeName() + ", but on " + copies(volume) + ": "
+          + choose(volume) + ", or delete it by \"swarmctl volume rm " + volume.getName() + "\"");
+    }
+  }
+
+  private String copies(LocalVolume volume) {
+    return LocalVolumes.copies(measured.apply(volume.getName()).orElse(volume));
+  }
+
+  private static String choose(LocalVolume volume) {
+    return "choose by \"swarmctl volume home " + volume.getName() + " NODE\"";
+  }
+
+  /**
+   * The node that has the data of a volume without a home; empty if there is no data yet.
+   *
+   * @param homes the nodes of the other volumes in its group
+   */
+  private Optional<String> find(LocalVolume volume, List<ServiceSpec> users, Set<String> homes) {
+    List<String> used = usedOn(volume);
+    if (used.size() > 1) {
+      refusals.add(what(volume) + " is in use on "
+          + used.stream().map(this::nodeName).sorted().collect(Collectors.joining(" and "))
+          + ", each with its own data: stop its services, and " + choose(volume));
+    }
+    if (!used.isEmpty()) {
+      return Optional.of(used.getFirst());
+    }
+    if (VolumeNames.isFolder(volume.getName())) {
+      return here(volume, users);
+    }
+    List<String> found = volume.getCopiesList().stream().map(VolumeCopy::getNodeId).toList();
+    if (found.stream().anyMatch(homes::contains)) {
+      return Optional.empty();
+    }
+    if (found.size() > 1) {
+      refusals.add(what(volume) + " is on " + copies(volume) + ": " + choose(volume));
+      return Optional.empty();
+    }
+    answer.getUnaskedList().stream().filter(node -> homes.isEmpty() && nodes.containsKey(node.getNodeId())
+        && allAllow(users, nodes.get(node.getNodeId()))).forEach(node -> {
+          String unknown = node.getNodeName() + " may have " + what(volume) + ", and cannot be asked (" + node.getReason() + ")";
+          if (node.getAway()) {
+            refusals.add(unknown + ": start or remove that node, or " + choose(volume));
+          } else {
+            warnings.add(unknown + ": if the data is there, stop the services and " + choose(volume));
+          }
+        });
+    return found.stream().findFirst();
+  }
+
+  /** A folder beside the file is on this machine. If no task can run here, the user has put it on the nodes that they run on. */
+  private Optional<String> here(LocalVolume folder, List<ServiceSpec> users) {
+    Optional<Node> own = Optional.ofNullable(nodes.get(answer.getNodeId())).filter(node -> typedOnManager
+        && allAllow(users, node) && !NodeFitness.drained(node) && !NetworkCarrier.runsProcesses(node.getDescription()));
+    if (own.isEmpty()) {
+      warnings.add(what(folder) + " is that of the node that runs the tasks, which cannot be this machine: have its files there");
+    }
+    return own.map(Node::getId);
+  }
+
+  private void checkConstraints(ServiceSpec spec, LocalVolume volume, String nodeId) {
+    if (nodes.containsKey(nodeId) && !allows(spec, nodes.get(nodeId))) {
+      boolean others = volume.getCopiesList().stream().anyMatch(copy -> !copy.getNodeId().equals(nodeId));
+      refusals.add("the constraints of " + name(spec) + " rule out " + nodeName(nodeId) + ", which has its " + what(volume)
+          + ": change them, or stop its services and " + choose(volume) + (others ? ". It is on " + copies(volume) : ""));
+    }
+  }
+
+  private void checkCommonNode(LocalVolume volume, List<ServiceSpec> users) {
+    if (users.stream().allMatch(spec -> nodes.values().stream().anyMatch(node -> allows(spec, node)))
+        && nodes.values().stream().noneMatch(node -> allAllow(users, node))) {
+      refusals.add(String.join(" and ", users.stream().map(HomePlan::name).toList()) + " share " + what(volume)
+          + ", and no node meets the constraints of all: change them, or give the volume the label " + VolumeNames.LABEL
+          + "=false, so that each node has its own");
+    }
+  }
+
+  /** Says it once, when it begins. */
+  private void warnOfWriters(ServiceSpec spec, LocalVolume volume) {
+    if (writers(spec, volume).isPresent()
+        && (!volume.getHasHome() || before(spec).flatMap(old -> writers(old, volume)).isEmpty())) {
+      warnings.add(writers(spec, volume).orElseThrow() + " of " + name(spec) + " run on one node and write to " + what(volume)
+          + " at the same time, which a database does not survive");
+    }
+  }
+
+  private static Optional<String> writers(ServiceSpec spec, LocalVolume volume) {
+    boolean overlaps = spec.getUpdate().getOrder() == UpdateOrder.START_FIRST
+        || spec.getAnnotations().containsLabels(RolloutPolicy.UPDATE);
+    return mountsOf(spec, volume).filter(mount -> !mount.getReadonly() && VolumeNames.followsHome(mount, spec)).findFirst()
+        .map(mount -> Sticky.hasSeveralSlots(spec) && !VolumeNames.isOfSlot(mount) ? "the replicas"
+            : overlaps ? "old and new tasks" : null);
+  }
+}

@@ -1,0 +1,143 @@
+package io.swarmd.swarmctl.volume;
+
+import io.swarmd.api.GetNodeRequest;
+import io.swarmd.api.ListServicesRequest;
+import io.swarmd.api.Node;
+import io.swarmd.api.Service;
+import io.swarmd.api.v1.LocalVolume;
+import io.swarmd.api.v1.MoveHomesRequest;
+import io.swarmd.api.v1.VolumeUser;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.text.VisibleText;
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Flag;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.UsageException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Names the local volumes that a drain affects, and moves them if it is asked to (control sheet, 18.1). */
+public final class DrainedVolumes {
+
+  public static final Flag MOVE =
+      Flag.toggle("--move-data", "stop the tasks that use the node's volumes, and copy these elsewhere");
+  public static final Flag TO = Flag.text("--to", "with --move-data, the node that gets the volumes");
+
+  private static final Duration LOOK = Duration.ofMillis(500);
+  /** A volume is without a task, or its task has an outdated error, for a moment while that is replaced. */
+  private static final int POLLS_UNTIL_STUCK = 10;
+
+  private final Invocation in;
+  private final Node node;
+  private final MoveHomesRequest.Builder request;
+  private final List<String> notes = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+  /** The last line printed for each volume that moves. */
+  private final Map<String, String> said = new TreeMap<>();
+
+  private DrainedVolumes(Invocation in, Node node) {
+    this.in = in;
+    this.node = node;
+    this.request = MoveHomesRequest.newBuilder().setNodeId(node.getId());
+  }
+
+  /** Call this before the drain. It fails if tasks would have to wait for the node, or if data cannot move. */
+  public static DrainedVolumes check(Invocation in, Node node) {
+    if (in.given(TO.name()) && !in.on(MOVE.name())) {
+      throw new UsageException(TO.name() + " needs " + MOVE.name());
+    }
+    DrainedVolumes drain = new DrainedVolumes(in, node);
+    List<LocalVolume> volumes = LocalVolumes.stored(in);
+    if (!volumes.isEmpty()) {
+      drain.check(volumes);
+    }
+    return drain;
+  }
+
+  private void check(List<LocalVolume> volumes) {
+    Map<String, Sticky> modes = in.control().listServices(ListServicesRequest.getDefaultInstance()).getServicesList().stream()
+        .collect(Collectors.toMap(Service::getId, service -> Sticky.of(service.getSpec())));
+    Function<VolumeUser, Sticky> mode = user -> modes.getOrDefault(user.getServiceId(), Sticky.OFF);
+    String name = NodeName.of(node);
+    List<String> needed = new ArrayList<>();
+    for (LocalVolume volume : volumes) {
+      String what = VolumeNames.describe(volume.getName());
+      List<Sticky> users = volume.getUsersList().stream().map(mode).toList();
+      if (!volume.getHasHome() && volume.getUsersList().stream()
+          .anyMatch(user -> mode.apply(user) == Sticky.OFF && user.getNodeIdsList().contains(node.getId()))) {
+        warnings.add(what + " has no home: " + LocalVolumes.users(volume) + " will start elsewhere without its data, which stays"
+            + " on " + name + ". To keep it, activate the node and run \"swarmctl volume home " + volume.getName() + " " + name
+            + "\"");
+      } else if (volume.getNodeId().equals(node.getId()) && users.isEmpty()) {
+        notes.add(what + " stays on " + name + ": no service mounts it");
+      } else if (volume.getNodeId().equals(node.getId())
+          && (in.on(MOVE.name()) || users.contains(Sticky.OFF) && !users.contains(Sticky.MOVE))) {
+        needed.add(what + " (" + LocalVolumes.users(volume) + ")");
+      }
+    }
+    if (!needed.isEmpty() && !in.on(MOVE.name())) {
+      throw new CommandException(name + " has " + String.join(", ", needed) + ". Add " + MOVE.name() + " to copy the data to"
+          + " another node. To let the tasks wait for this one, run \"swarmctl node update --availability drain " + name + "\"");
+    }
+    if (!needed.isEmpty()) {
+      request.setTargetNodeId(in.given(TO.name()) ? HomeCommands.node(in, in.text(TO.name())).getId() : "");
+      in.volumeHomes().moveHomes(request.setDryRun(true).build()).getNodesMap().keySet().forEach(each -> said.put(each, ""));
+    }
+  }
+
+  /** Call this once all nodes are drained, so that no data moves to one that is next. */
+  public void begin() {
+    in.warn(warnings);
+    notes.forEach(in.out()::println);
+    if (!said.isEmpty()) {
+      said.clear();
+      new TreeMap<>(in.volumeHomes().moveHomes(request.setDryRun(false).build()).getNodesMap())
+          .forEach((volume, target) -> say(volume, "goes to " + target));
+    }
+  }
+
+  /** Returns when the volumes have moved, and fails if some cannot. */
+  public void follow() {
+    for (int stuck = 0; !said.isEmpty();) {
+      in.sleep(LOOK);
+      List<LocalVolume> left = new ArrayList<>();
+      LocalVolumes.stored(in).stream().filter(volume -> said.containsKey(volume.getName())).forEach(volume -> {
+        if (!volume.getNodeId().equals(node.getId())) {
+          say(volume.getName(), volume.getNodeId().isEmpty() ? "was forgotten" : "is on " + volume.getNodeName() + " now");
+          return;
+        }
+        left.add(volume);
+        if (volume.getMoving()) {
+          say(volume.getName(), volume.getState());
+        }
+      });
+      if (left.isEmpty()) {
+        return;
+      }
+      if (!NodeFitness.drained(in.control().getNode(GetNodeRequest.newBuilder().setNodeId(node.getId()).build()).getNode())) {
+        throw new CommandException("the node is not drained any more");
+      }
+      stuck = left.stream().anyMatch(LocalVolume::getMoving) ? 0 : stuck + 1;
+      if (stuck >= POLLS_UNTIL_STUCK) {
+        throw new CommandException("the node is drained, but still has " + left.stream().map(volume ->
+            VolumeNames.describe(volume.getName()) + " (" + volume.getState() + ")").collect(Collectors.joining(", "))
+            + ": keep it up, so that the data can move later");
+      }
+    }
+  }
+
+  private void say(String name, String text) {
+    if (!text.equals(said.put(name, text))) {
+      in.out().println(VisibleText.message(VolumeNames.describe(name) + " " + text));
+      in.out().flush();
+    }
+  }
+}

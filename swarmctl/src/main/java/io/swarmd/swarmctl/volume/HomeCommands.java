@@ -1,0 +1,175 @@
+package io.swarmd.swarmctl.volume;
+
+import io.swarmd.api.ListNodesRequest;
+import io.swarmd.api.Node;
+import io.swarmd.api.v1.ListLocalVolumesRequest;
+import io.swarmd.api.v1.ListLocalVolumesResponse;
+import io.swarmd.api.v1.LocalVolume;
+import io.swarmd.api.v1.RemoveLocalVolumeRequest;
+import io.swarmd.api.v1.SetHomeRequest;
+import io.swarmd.api.v1.VolumeCopy;
+import io.swarmd.api.v1.VolumeUser;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.swarmctl.command.ArgumentRule;
+import io.swarmd.swarmctl.command.Command;
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Flag;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.Output;
+import io.swarmd.swarmctl.command.UsageException;
+import io.swarmd.swarmctl.listing.Listing;
+import io.swarmd.swarmctl.lookup.Lookup;
+import io.swarmd.swarmctl.lookup.Objects;
+import io.swarmd.swarmctl.text.Columns;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** The commands for local volumes and their homes (control sheet, 18.8). */
+public final class HomeCommands {
+
+  static final Flag LOCAL = Flag.toggle("--local", "list only local volumes; -q and --format then count for them");
+  static final Flag NODE = Flag.text("--node", "of a local volume, delete only the copy on this node");
+  /** With cluster volumes, --force keeps the storage. It must not be what deletes that of a local one unasked. */
+  static final Flag YES = Flag.toggle("--yes", "-y", "delete a local volume without asking first");
+  private static final Flag FORCE = Flag.toggle("--force", "-f", "do not ask first");
+
+  /** @param copy has no name if the node has not reported the volume */
+  private record Row(LocalVolume volume, VolumeCopy copy) {
+
+    boolean isBesideHome() {
+      return !volume.getNodeId().isEmpty() && !volume.getNodeId().equals(copy.getNodeId());
+    }
+
+    String users() {
+      return volume.getUsersList().stream().filter(user -> !isBesideHome()
+              && (volume.getHasHome() || copy.getNodeId().isEmpty() || user.getNodeIdsList().contains(copy.getNodeId())))
+          .map(VolumeUser::getServiceName).collect(Collectors.joining(", "));
+    }
+  }
+
+  private static final Listing<Row> VOLUMES = Listing.<Row>of(2, row -> row.volume.getName(),
+          row -> Output.json(row.volume.toBuilder().clearCopies().addCopies(row.copy).build()))
+      .column("Name", row -> row.volume.getName())
+      .column("Node", row -> row.copy.getNodeName())
+      .column("Size", row -> LocalVolumes.size(row.copy))
+      .column("Used By", Row::users)
+      .column("Status", row ->
+          row.isBesideHome() ? "unused copy; its home is " + row.volume.getNodeName() : row.volume.getState())
+      .wide()
+      .column("Changed", row -> row.copy.getMeasured() ? Instant.ofEpochSecond(row.copy.getChangedSeconds()).toString() : "");
+
+  private HomeCommands() {}
+
+  static Command home() {
+    return Command.of("home", "Make a node the home of a local volume; nothing is copied", "<volume name> <node>", words -> {
+      if (words.size() != 2) {
+        throw new UsageException("home command takes a volume and a node");
+      }
+    }, List.of(FORCE), HomeCommands::setHome);
+  }
+
+  static Command forget() {
+    return Command.of("forget", "Let the tasks of local volumes start on any node, without their data", "<volume name>...",
+        ArgumentRule.some("volume name missing"), List.of(FORCE), in -> in.forEachArgument(name -> forget(in, name)));
+  }
+
+  /** Lists them in the format that the flags ask for. */
+  static void list(Invocation in, Predicate<String> names) {
+    VOLUMES.show(in, () -> rows(in, names));
+  }
+
+  /** Adds their table below that of the cluster volumes, if there are any. */
+  static void listBelow(Invocation in, Predicate<String> names) {
+    List<Row> rows = rows(in, names);
+    if (!rows.isEmpty()) {
+      in.out().println();
+      in.out().println("===> Local volumes");
+      VOLUMES.showOnce(in, rows);
+    }
+  }
+
+  private static List<Row> rows(Invocation in, Predicate<String> names) {
+    ListLocalVolumesResponse answer = LocalVolumes.list(in, ListLocalVolumesRequest.newBuilder().setMeasure(true))
+        .orElse(ListLocalVolumesResponse.getDefaultInstance());
+    List<Row> rows = new ArrayList<>();
+    answer.getVolumesList().stream().filter(volume -> names.test(volume.getName())).forEach(volume -> {
+      List<Row> own = volume.getCopiesList().stream().map(copy -> new Row(volume, copy))
+          .sorted(Comparator.comparing(Row::isBesideHome)).toList();
+      if (own.stream().allMatch(Row::isBesideHome)) {
+        rows.add(new Row(volume,
+            VolumeCopy.newBuilder().setNodeId(volume.getNodeId()).setNodeName(volume.getNodeName()).build()));
+      }
+      rows.addAll(own);
+    });
+    if (!rows.isEmpty() || in.on(LOCAL.name())) {
+      answer.getUnaskedList().forEach(node -> in.err().println("Volumes of " + node.getNodeName() + " are missing: "
+          + node.getReason()));
+    }
+    return rows;
+  }
+
+  private static void confirm(Invocation in, Flag unasked, String warning, String otherwise) {
+    if (!in.on(unasked.name()) && !in.confirms(warning)) {
+      throw new CommandException(otherwise);
+    }
+  }
+
+  private static void setHome(Invocation in) {
+    String name = in.arguments().getFirst();
+    Node node = node(in, in.arguments().getLast());
+    LocalVolume volume = LocalVolumes.measured(in, name).orElse(LocalVolume.getDefaultInstance());
+    boolean isThere = volume.getCopiesList().stream().anyMatch(copy -> copy.getNodeId().equals(node.getId()));
+    if (!isThere && !volume.getNodeId().equals(node.getId()) && VolumeNames.isValid(name)) {
+      confirm(in, FORCE, "Tasks will find " + VolumeNames.describe(name) + " empty unless " + NodeName.of(node)
+          + " has it, and that node has not reported it."
+          + (volume.getCopiesCount() == 0 ? "" : " It is on " + LocalVolumes.copies(volume) + "."), "nothing was changed");
+    }
+    in.volumeHomes().setHome(SetHomeRequest.newBuilder().setName(name).setNodeId(node.getId()).build());
+    in.out().println(VolumeNames.describe(name) + " has its home on " + NodeName.of(node));
+  }
+
+  /** A node that has left and joined again is listed twice. The name then stands for the one that is up. */
+  public static Node node(Invocation in, String typed) {
+    List<Node> up = in.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
+        .filter(node -> NodeName.of(node).equals(typed) && !NodeFitness.down(node)).toList();
+    return up.size() == 1 ? up.getFirst() : Objects.node(in.control(), typed);
+  }
+
+  private static void forget(Invocation in, String name) {
+    List<LocalVolume> homed = LocalVolumes.stored(in).stream().filter(LocalVolume::getHasHome).toList();
+    LocalVolume volume = homed.stream().filter(each -> each.getName().equals(name)).findFirst().orElseThrow(
+        () -> Lookup.unknown("the home of volume", name, () -> homed.stream().map(LocalVolume::getName).toList()));
+    String stays = volume.getNodeId().isEmpty() ? "" : "; its data stays on " + volume.getNodeName();
+    confirm(in, FORCE, "Tasks with " + VolumeNames.describe(name) + " may then start on another node, with an empty one"
+        + " or an older copy that is there" + stays + ".", "nothing was forgotten");
+    in.volumeHomes().setHome(SetHomeRequest.newBuilder().setName(name).build());
+    in.out().println(VolumeNames.describe(name) + " is forgotten" + stays);
+  }
+
+  static void remove(Invocation in, LocalVolume volume) {
+    String nodeId = in.given(NODE.name()) ? node(in, in.text(NODE.name())).getId() : "";
+    LocalVolume going = volume.toBuilder().clearCopies().addAllCopies(volume.getCopiesList().stream()
+        .filter(copy -> nodeId.isEmpty() || copy.getNodeId().equals(nodeId)).toList()).build();
+    if (volume.getUsersCount() > 0 && (nodeId.isEmpty() || volume.getNodeId().isEmpty() || nodeId.equals(volume.getNodeId()))) {
+      throw new CommandException(VolumeNames.describe(volume.getName()) + " is in use by " + LocalVolumes.users(volume));
+    }
+    if (!VolumeNames.isFolder(volume.getName())) {
+      confirm(in, YES, "This deletes volume " + volume.getName() + " with all its data"
+          + (going.getCopiesCount() == 0 ? "" : " on " + LocalVolumes.copies(going)) + ".", "nothing was removed");
+    }
+    in.volumeHomes().removeLocalVolume(RemoveLocalVolumeRequest.newBuilder().setName(volume.getName()).setNodeId(nodeId).build());
+    in.out().println(volume.getName());
+  }
+
+  static void print(Invocation in, LocalVolume volume) {
+    Columns.properties().property("Name", volume.getName()).property("Status", volume.getState())
+        .optional("Home", volume.getNodeName()).optional("Used By", LocalVolumes.users(volume))
+        .optional("Found On", LocalVolumes.copies(volume)).print(in.out());
+  }
+}

@@ -1,0 +1,84 @@
+package io.swarmd.controlapi.home;
+
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.Node;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.release.Release;
+import io.swarmd.model.sticky.SlotVolumes;
+import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Decides where the volumes of a drained node go (orchestration sheet, 24.9). Pure. */
+final class HomeMoves {
+
+  private HomeMoves() {}
+
+  /**
+   * The new node of each volume that a service mounts.
+   *
+   * @param wanted the id of the node that a user chose; else empty
+   * @throws StatusRuntimeException if a volume cannot move
+   */
+  static Map<String, Node> plan(Node source, String wanted, StoreView view) {
+    Map<String, VolumeHome> homes = VolumeHomesService.homes(view).stream().filter(home -> !home.isForgotten())
+        .collect(Collectors.toMap(VolumeHome::name, home -> home));
+    List<ServiceSpec> specs = view.all(Table.SERVICE).stream().map(Service::getSpec).toList();
+    HomeChoice choice = new HomeChoice(view);
+    Map<String, Node> targets = new TreeMap<>();
+    for (SortedSet<String> group : VolumeNames.groups(specs, homes::containsKey)) {
+      List<String> leaving = group.stream().filter(name -> homes.get(name).nodeId().equals(source.getId())).toList();
+      if (leaving.isEmpty()) {
+        continue;
+      }
+      List<ServiceSpec> users = specs.stream().filter(spec -> !Collections.disjoint(VolumeNames.of(spec), group)).toList();
+      checkMovable(source, leaving, users);
+      // An earlier move may have taken some of them already, or be under way.
+      Set<String> others = group.stream().map(name -> homes.get(name).nodeId()).filter(id -> !id.equals(source.getId()))
+          .collect(Collectors.toSet());
+      Predicate<Node> allowed = node -> !node.getId().equals(source.getId()) && Sticky.copies(node)
+          && !Release.FOURTH.isUnknownTo(node.getDescription()) && (wanted.isEmpty() || node.getId().equals(wanted))
+          && others.stream().allMatch(node.getId()::equals);
+      String before = homes.get(leaving.getFirst()).movesTo();
+      Node target = choice.of(users, allowed.and(node -> node.getId().equals(before))).or(() -> choice.of(users, allowed))
+          .orElseThrow(() -> cannotMove(leaving.getFirst(), (wanted.isEmpty() ? "no other node" : "that node is not one that")
+              + " is active, has a swarmd that copies volumes, and can run " + users.stream()
+              .map(spec -> spec.getAnnotations().getName()).sorted().collect(Collectors.joining(" and "))
+              + (others.isEmpty() ? "" : " with their other volumes")));
+      leaving.forEach(name -> targets.put(name, target));
+    }
+    return targets;
+  }
+
+  private static void checkMovable(Node source, List<String> leaving, List<ServiceSpec> users) {
+    if (NodeFitness.down(source) || !Sticky.copies(source)) {
+      throw cannotMove(leaving.getFirst(), NodeName.of(source)
+          + (NodeFitness.down(source) ? " is down" : " has no swarmd that could send it"));
+    }
+    for (ServiceSpec user : users) {
+      user.getTask().getContainer().getMountsList().stream().filter(mount -> !SlotVolumes.moves(mount))
+          .flatMap(mount -> VolumeNames.mounted(mount, user).stream()).filter(leaving::contains).findFirst().ifPresent(name -> {
+            throw cannotMove(name, "only volumes without driver options are copied. Stop its services, copy it yourself, and run "
+                + "\"swarmctl volume home " + name + " NODE\"");
+          });
+    }
+  }
+
+  private static StatusRuntimeException cannotMove(String name, String why) {
+    return Refusal.failedPrecondition(VolumeNames.describe(name) + " cannot move: " + why);
+  }
+}

@@ -1,0 +1,113 @@
+package io.swarmd.controlapi.home;
+
+import io.grpc.stub.StreamObserver;
+import io.swarmd.api.Node;
+import io.swarmd.api.v1.ListLocalVolumesRequest;
+import io.swarmd.api.v1.ListLocalVolumesResponse;
+import io.swarmd.api.v1.LocalVolumesCall;
+import io.swarmd.api.v1.LocalVolumesGrpc;
+import io.swarmd.api.v1.NodeVolumes;
+import io.swarmd.api.v1.User;
+import io.swarmd.api.v1.VolumeCopy;
+import io.swarmd.controlapi.call.Calls;
+import io.swarmd.loop.Environment;
+import io.swarmd.model.access.Rights;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.release.Need;
+import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.proto.CallingUser;
+import io.swarmd.store.Store;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.access.StoredPolicy;
+import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.release.UpgradeGate;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Lists local volumes from the store and from the nodes, on every manager. Members see those of their stacks. */
+public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImplBase {
+
+  private final Calls calls;
+  private final Store store;
+  private final ManagerGroup managers;
+  private final VolumeNodes nodes;
+  private final StoredPolicy policy = new StoredPolicy();
+
+  /** @param workers compute and send the responses, and wait for the nodes */
+  public LocalVolumesService(Environment environment, Store store, ManagerGroup managers, Executor workers, VolumeNodes nodes) {
+    this.calls = new Calls(environment, store, managers, workers);
+    this.store = store;
+    this.managers = managers;
+    this.nodes = nodes;
+  }
+
+  @Override
+  public void listLocalVolumes(ListLocalVolumesRequest request, StreamObserver<ListLocalVolumesResponse> observer) {
+    calls.read(observer, () -> {
+      VolumeHomesService.checkNames(request.getNamesList());
+      Optional<User> user = CallingUser.current();
+      return view -> list(request, view, policy.rightsOf(user, store.view()));
+    });
+  }
+
+  private ListLocalVolumesResponse list(ListLocalVolumesRequest request, StoreView view, Rights rights) {
+    Predicate<String> visible = name -> rights.seesAll() || rights.owns(VolumeNames.owner(name));
+    boolean all = request.getNamesCount() == 0;
+    SortedSet<String> names = new TreeSet<>(all ? storedNames(view) : request.getNamesList());
+    names.removeIf(visible.negate());
+    ListLocalVolumesResponse.Builder response = ListLocalVolumesResponse.newBuilder()
+        .setNoHomes(UpgradeGate.refusal(store.view(), Need.VOLUME_HOMES).orElse(""));
+    managers.members().stream().filter(member -> member.raftId() == managers.ownRaftId()).findFirst()
+        .ifPresent(own -> response.setNodeId(own.nodeId()));
+    Map<String, List<VolumeCopy>> copies = new HashMap<>();
+    if (!request.getStoredOnly() && (all || !names.isEmpty())) {
+      // Any path can be asked for, and what runs with it is the machine's business.
+      List<String> asked = all ? List.of()
+          : names.stream().filter(name -> rights.admin() || !VolumeNames.isFolder(name)).toList();
+      LocalVolumesCall call = LocalVolumesCall.newBuilder().addAllNames(asked).setMeasure(request.getMeasure()).build();
+      ask(call, view, response).stream().filter(copy -> all
+              ? visible.test(copy.getName()) && VolumeNames.isLocal(copy.getDriver(), copy.getOptionsMap())
+              : names.contains(copy.getName()))
+          .map(copy -> rights.admin() ? copy : copy.toBuilder().clearOptions().build())
+          .forEach(copy -> copies.computeIfAbsent(copy.getName(), _ -> new ArrayList<>()).add(copy));
+    }
+    names.addAll(copies.keySet());
+    VolumeUses uses = new VolumeUses(view);
+    names.forEach(name -> response.addVolumes(uses.describe(name).addAllCopies(copies.getOrDefault(name, List.of()))
+        .setOwned(rights.owns(VolumeNames.owner(name)))));
+    return response.build();
+  }
+
+  private static List<String> storedNames(StoreView view) {
+    return Stream.concat(VolumeHomesService.homes(view).stream().map(VolumeHome::name), view.all(Table.SERVICE).stream()
+        .flatMap(service -> VolumeNames.of(service.getSpec()).stream()).filter(name -> !VolumeNames.isFolder(name))).toList();
+  }
+
+  /** Returns the volumes of all nodes, and adds the nodes that gave no answer to the response. */
+  private List<VolumeCopy> ask(LocalVolumesCall call, StoreView view, ListLocalVolumesResponse.Builder response) {
+    List<Node> engines = VolumeNodes.withEngines(view);
+    Map<String, NodeVolumes> answers = nodes.ask(
+        engines.stream().filter(node -> VolumeNodes.obstacle(node).isEmpty()).map(Node::getId).toList(), call).join();
+    List<VolumeCopy> copies = new ArrayList<>();
+    for (Node node : engines) {
+      NodeVolumes answer = answers.getOrDefault(node.getId(), NodeVolumes.getDefaultInstance());
+      VolumeNodes.obstacle(node).ifPresent(response::addUnasked);
+      if (!answer.getError().isEmpty()) {
+        response.addUnasked(VolumeNodes.unasked(node, answer.getError(), true));
+      }
+      answer.getVolumesList().forEach(
+          copy -> copies.add(copy.toBuilder().setNodeId(node.getId()).setNodeName(NodeName.of(node)).build()));
+    }
+    return copies;
+  }
+}

@@ -1,0 +1,268 @@
+package io.swarmd.controlapi.home;
+
+import io.grpc.stub.StreamObserver;
+import io.swarmd.api.Node;
+import io.swarmd.api.Resource;
+import io.swarmd.api.v1.CreateHomesRequest;
+import io.swarmd.api.v1.CreateHomesResponse;
+import io.swarmd.api.v1.LocalVolumesCall;
+import io.swarmd.api.v1.MoveHomesRequest;
+import io.swarmd.api.v1.MoveHomesResponse;
+import io.swarmd.api.v1.NodeVolumes;
+import io.swarmd.api.v1.RemoveLocalVolumeRequest;
+import io.swarmd.api.v1.RemoveLocalVolumeResponse;
+import io.swarmd.api.v1.SetHomeRequest;
+import io.swarmd.api.v1.SetHomeResponse;
+import io.swarmd.api.v1.User;
+import io.swarmd.api.v1.VolumeHomesGrpc;
+import io.swarmd.controlapi.call.Calls;
+import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.loop.Environment;
+import io.swarmd.model.access.Rights;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.release.Release;
+import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.text.VisibleText;
+import io.swarmd.proto.CallingUser;
+import io.swarmd.store.Index;
+import io.swarmd.store.Store;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.Transaction;
+import io.swarmd.store.access.StoredPolicy;
+import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.home.Homes;
+import io.swarmd.store.release.UpgradeGate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+
+/** Creates, changes and removes the homes of local volumes, on the leader. Members do so for those of their stacks. */
+public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBase {
+
+  /** One transaction writes them all. */
+  private static final int MOST_NAMES = 1000;
+
+  private final Calls calls;
+  private final Store store;
+  private final VolumeNodes nodes;
+  private final StoredPolicy policy = new StoredPolicy();
+
+  /** @param workers compute and send the responses */
+  public VolumeHomesService(Environment environment, Store store, ManagerGroup managers, Executor workers, VolumeNodes nodes) {
+    this.calls = new Calls(environment, store, managers, workers);
+    this.store = store;
+    this.nodes = nodes;
+  }
+
+  static void checkNames(List<String> names) {
+    if (names.size() > MOST_NAMES) {
+      throw Refusal.invalidArgument("names: more than " + MOST_NAMES + " volumes in one request");
+    }
+    names.stream().filter(name -> !VolumeNames.isValid(name)).findFirst().ifPresent(name -> {
+      throw Refusal.invalidArgument("name: '" + VisibleText.value(name) + "' is neither the name of a volume nor STACK:PATH");
+    });
+  }
+
+  /** Checks before anything is looked up, so that no error says whether another team has such a volume. */
+  private void checkOwn(List<String> names) {
+    checkNames(names);
+    Optional<User> user = CallingUser.current();
+    Rights rights = policy.rightsOf(user, store.view());
+    names.stream().filter(name -> !rights.owns(VolumeNames.owner(name))).findFirst().ifPresent(name -> {
+      throw Refusal.denied(user.orElseThrow(), "change " + VolumeNames.describe(name) + ": it is in no stack of their teams");
+    });
+  }
+
+  static List<VolumeHome> homes(StoreView view) {
+    return view.find(Index.RESOURCE_BY_KIND, Index.kindKey(VolumeHome.KIND)).stream()
+        .flatMap(resource -> VolumeHome.of(resource).stream()).toList();
+  }
+
+  private static Node node(StoreView view, String id) {
+    return view.get(Table.NODE, id).orElseThrow(() -> Refusal.notFound("node", id));
+  }
+
+  private static void put(Transaction tx, VolumeHome home) {
+    Optional<Resource> stored = tx.get(Table.RESOURCE, home.id());
+    if (stored.isEmpty()) {
+      if (tx.get(Table.EXTENSION, VolumeHome.KIND).isEmpty()) {
+        tx.create(Table.EXTENSION, VolumeHome.EXTENSION);
+      }
+      tx.create(Table.RESOURCE, home.resource(stored));
+    } else if (!home.resource(stored).equals(stored.get())) {
+      tx.update(Table.RESOURCE, home.resource(stored));
+    }
+  }
+
+  @Override
+  public void createHomes(CreateHomesRequest request, StreamObserver<CreateHomesResponse> observer) {
+    calls.writeWithSnapshot(observer, () -> {
+      checkOwn(request.getGroupsList().stream().flatMap(group -> group.getNamesList().stream()).toList());
+      return _ -> {
+        // The load of a node includes the tasks that the caller does not see.
+        HomeChoice choice = new HomeChoice(store.view());
+        List<String> chosen = request.getGroupsList().stream().map(group -> !group.getNodeId().isEmpty()
+            || group.getUsersCount() < 2 ? group.getNodeId()
+            : choice.of(group.getUsersList(), _ -> true).map(Node::getId).orElse("")).toList();
+        return tx -> {
+          CreateHomesResponse.Builder response = CreateHomesResponse.newBuilder();
+          for (int at = 0; at < chosen.size(); at++) {
+            create(tx, request.getGroups(at).getNamesList(), chosen.get(at), response);
+          }
+          return response.build();
+        };
+      };
+    });
+  }
+
+  /** A home that has got a node since the caller looked decides for its group. */
+  private static void create(Transaction tx, List<String> names, String chosen, CreateHomesResponse.Builder response) {
+    List<VolumeHome> homes = names.stream().distinct().map(name -> Homes.named(name, tx).orElse(VolumeHome.undecided(name)))
+        .toList();
+    Optional<VolumeHome> decided = homes.stream().filter(home -> !home.isForgotten()).findFirst();
+    for (VolumeHome home : homes) {
+      VolumeHome placed = !home.isForgotten() ? home : decided.map(home::beside)
+          .orElseGet(() -> chosen.isEmpty() ? home : home.on(node(tx, chosen)));
+      put(tx, placed);
+      response.putNodes(home.name(), placed.nodeName());
+    }
+  }
+
+  @Override
+  public void setHome(SetHomeRequest request, StreamObserver<SetHomeResponse> observer) {
+    calls.write(observer, () -> {
+      checkOwn(List.of(request.getName()));
+      return tx -> {
+        set(tx, request.getName(), Optional.of(request.getNodeId()).filter(id -> !id.isEmpty()).map(id -> node(tx, id)));
+        return SetHomeResponse.getDefaultInstance();
+      };
+    });
+  }
+
+  private static void set(Transaction tx, String name, Optional<Node> node) {
+    Optional<Resource> stored = tx.get(Table.RESOURCE, VolumeHome.id(name));
+    Optional<VolumeHome> home = stored.flatMap(VolumeHome::of);
+    if (node.isEmpty() && home.isEmpty()) {
+      throw Refusal.failedPrecondition(VolumeNames.describe(name) + " has no home");
+    }
+    String nodeId = node.map(Node::getId).orElse("");
+    VolumeUses uses = new VolumeUses(tx);
+    uses.running(name).stream().filter(task -> !task.getNodeId().equals(nodeId)).findFirst().ifPresent(task -> {
+      String service = task.getServiceAnnotations().getName();
+      throw Refusal.failedPrecondition("a task of " + service + " uses " + VolumeNames.describe(name) + " on "
+          + NodeName.of(node(tx, task.getNodeId())) + ": first run \"swarmctl service stop " + service + "\"");
+    });
+    if (node.isEmpty() && uses.services(name).isEmpty()) {
+      tx.delete(Table.RESOURCE, VolumeHome.id(name));
+      return;
+    }
+    VolumeHome anew = home.map(old -> old.nodeId().equals(nodeId) ? old : old.forgotten(stored.get()))
+        .orElse(VolumeHome.undecided(name));
+    put(tx, node.map(anew::on).orElse(anew));
+    if (node.isEmpty()) {
+      // A sticky slot would take the volume back to where it was.
+      uses.tasks(name).stream().map(task -> SlotHome.id(task.getServiceId(), task.getSlot())).distinct()
+          .flatMap(id -> tx.get(Table.RESOURCE, id).stream()).toList().forEach(slot -> SlotHome.of(slot)
+              .ifPresent(own -> tx.update(Table.RESOURCE, own.forgotten().resource(Optional.of(slot)))));
+    }
+  }
+
+  @Override
+  public void moveHomes(MoveHomesRequest request, StreamObserver<MoveHomesResponse> observer) {
+    calls.writeWithSnapshot(observer, () -> visible -> {
+      Node source = node(visible, request.getNodeId());
+      if (!request.getTargetNodeId().isEmpty()) {
+        node(visible, request.getTargetNodeId());
+      }
+      // Operators do not see all of a spec, and its driver options count here.
+      Map<String, Node> targets = HomeMoves.plan(source, request.getTargetNodeId(), store.view());
+      return tx -> {
+        if (!request.getDryRun() && !NodeFitness.drained(node(tx, source.getId()))) {
+          throw Refusal.failedPrecondition("node " + NodeName.of(source) + " is not drained");
+        }
+        MoveHomesResponse.Builder response = MoveHomesResponse.newBuilder();
+        targets.forEach((name, target) -> Homes.named(name, tx).filter(home -> home.nodeId().equals(source.getId()))
+            .ifPresent(home -> {
+              response.putNodes(name, NodeName.of(target));
+              if (!request.getDryRun()) {
+                put(tx, home.movingTo(target.getId()));
+              }
+            }));
+        return response.build();
+      };
+    });
+  }
+
+  @Override
+  public void removeLocalVolume(RemoveLocalVolumeRequest request, StreamObserver<RemoveLocalVolumeResponse> observer) {
+    calls.writeAsync(observer, () -> {
+      String name = request.getName();
+      checkOwn(List.of(name));
+      if (VolumeNames.isFolder(name)) {
+        throw Refusal.invalidArgument("name: folders are not deleted; \"swarmctl volume forget\" removes the home");
+      }
+      return _ -> {
+        StoreView view = store.view();
+        Optional<VolumeHome> home = Homes.named(name, view);
+        boolean whole = request.getNodeId().isEmpty() || home.filter(its -> its.nodeId().equals(request.getNodeId())).isPresent();
+        List<Node> asked = toClear(request, home, whole, view);
+        return nodes.ask(asked.stream().map(Node::getId).toList(),
+                LocalVolumesCall.newBuilder().addNames(name).setRemove(true).build())
+            .thenApply(answers -> tx -> removed(tx, name, whole, cleared(asked, answers)));
+      };
+    });
+  }
+
+  /** @param whole false if only a copy beside the home goes */
+  private static List<Node> toClear(RemoveLocalVolumeRequest request, Optional<VolumeHome> home, boolean whole, StoreView view) {
+    String name = request.getName();
+    if ((whole || home.filter(its -> !its.isForgotten()).isEmpty()) && !new VolumeUses(view).services(name).isEmpty()) {
+      throw Refusal.failedPrecondition("a service mounts volume " + name + ": \"swarmctl volume ls\" shows which");
+    }
+    List<Node> wanted = request.getNodeId().isEmpty() ? VolumeNodes.withEngines(view) : List.of(node(view, request.getNodeId()));
+    Predicate<Node> needed = node -> !request.getNodeId().isEmpty()
+        || home.map(VolumeHome::nodeId).orElse("").equals(node.getId());
+    wanted.stream().filter(needed).flatMap(node -> VolumeNodes.obstacle(node).stream()).findFirst().ifPresent(node -> {
+      throw Refusal.failedPrecondition("volume " + name + " cannot be deleted on " + node.getNodeName() + ": " + node.getReason()
+          + ". Run \"docker volume rm\" there; \"swarmctl volume forget\" removes the home");
+    });
+    return wanted.stream().filter(node -> VolumeNodes.obstacle(node).isEmpty()).toList();
+  }
+
+  /** The names of the nodes that had the volume. */
+  private static List<String> cleared(List<Node> asked, Map<String, NodeVolumes> answers) {
+    List<String> errors = asked.stream().filter(node -> !answers.get(node.getId()).getError().isEmpty())
+        .map(node -> NodeName.of(node) + ": " + answers.get(node.getId()).getError()).toList();
+    if (!errors.isEmpty()) {
+      throw Refusal.failedPrecondition("the volume may be left on " + String.join("; ", errors));
+    }
+    return asked.stream().filter(node -> answers.get(node.getId()).getVolumesCount() > 0).map(NodeName::of).toList();
+  }
+
+  private static RemoveLocalVolumeResponse removed(Transaction tx, String name, boolean whole, List<String> nodeNames) {
+    boolean hasHome = Homes.named(name, tx).isPresent();
+    if (!hasHome && nodeNames.isEmpty()) {
+      throw Refusal.notFound("volume", name);
+    }
+    if (!hasHome && UpgradeGate.isOpen(tx, Release.FOURTH)) {
+      // The audit log has only calls that write.
+      put(tx, VolumeHome.undecided(name));
+    }
+    // A deploy may have come meanwhile, and relies on the home.
+    boolean goes = !hasHome || whole && new VolumeUses(tx).services(name).isEmpty();
+    tx.get(Table.RESOURCE, VolumeHome.id(name)).ifPresent(stored -> {
+      if (goes) {
+        tx.delete(Table.RESOURCE, stored.getId());
+      } else {
+        tx.update(Table.RESOURCE, stored);
+      }
+    });
+    return RemoveLocalVolumeResponse.newBuilder().addAllNodeNames(nodeNames).build();
+  }
+}

@@ -1,0 +1,50 @@
+package io.swarmd.controlapi.home;
+
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeStatus;
+import io.swarmd.api.v1.LocalVolumesCall;
+import io.swarmd.api.v1.NodeVolumes;
+import io.swarmd.api.v1.UnaskedNode;
+import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.release.Release;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Asks nodes about their local volumes. */
+@FunctionalInterface
+public interface VolumeNodes {
+
+  /** Completes in a bounded time, with each node's answer by its id. A node that fails has the reason in it. */
+  CompletableFuture<Map<String, NodeVolumes>> ask(List<String> nodeIds, LocalVolumesCall call);
+
+  /** The nodes that may have volumes, by name. */
+  static List<Node> withEngines(StoreView view) {
+    return view.all(Table.NODE).stream()
+        .filter(node -> node.hasDescription() && !NetworkCarrier.runsProcesses(node.getDescription()))
+        .sorted(Comparator.comparing(NodeName::of)).toList();
+  }
+
+  /** Why a node is not asked; empty if it is. */
+  static Optional<UnaskedNode> obstacle(Node node) {
+    if (NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE) {
+      return Optional.of(unasked(node, "it is a stock Docker Engine", false));
+    }
+    if (Release.FOURTH.isUnknownTo(node.getDescription())) {
+      return Optional.of(unasked(node, "its swarmd is too old", false));
+    }
+    return node.getStatus().getState() == NodeStatus.State.READY ? Optional.empty()
+        : Optional.of(unasked(node, NodeFitness.down(node) ? "it is down" : "it is not connected", true));
+  }
+
+  static UnaskedNode unasked(Node node, String reason, boolean away) {
+    return UnaskedNode.newBuilder().setNodeId(node.getId()).setNodeName(NodeName.of(node)).setReason(reason)
+        .setAway(away).build();
+  }
+}

@@ -1,0 +1,123 @@
+package io.swarmd.controlapi.home;
+
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.TaskStatus;
+import io.swarmd.api.v1.LocalVolume;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.task.TaskTime;
+import io.swarmd.store.Index;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.home.Homes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The services and tasks that mount each local volume and folder, in one state of the store. Reads all services. Immutable. */
+final class VolumeUses {
+
+  private final StoreView view;
+  /** Services by name, for each name of a volume. */
+  private final Map<String, Map<String, Service>> services = new HashMap<>();
+  private final Map<String, List<Task>> tasks = new HashMap<>();
+
+  VolumeUses(StoreView view) {
+    this.view = view;
+    for (Service service : view.all(Table.SERVICE)) {
+      ServiceSpec spec = service.getSpec();
+      if (!ServiceMode.of(spec).everyNode() && (hasMounts(spec) || hasMounts(service.getPreviousSpec()))) {
+        spec.getTask().getContainer().getMountsList().forEach(
+            mount -> VolumeNames.mounted(mount, spec).forEach(name -> add(name, service)));
+        view.find(Index.TASK_BY_SERVICE, service.getId()).forEach(task -> Homes.mountedBy(task).forEach(name -> {
+          tasks.computeIfAbsent(name, _ -> new ArrayList<>()).add(task);
+          if (TaskStates.wanted(task) && !TaskStates.terminal(task)) {
+            add(name, service);
+          }
+        }));
+      }
+    }
+  }
+
+  private static boolean hasMounts(ServiceSpec spec) {
+    return spec.getTask().getContainer().getMountsCount() > 0;
+  }
+
+  private void add(String name, Service service) {
+    services.computeIfAbsent(name, _ -> new TreeMap<>()).put(service.getSpec().getAnnotations().getName(), service);
+  }
+
+  List<Service> services(String name) {
+    return List.copyOf(services.getOrDefault(name, Map.of()).values());
+  }
+
+  /** Also those that have ended. */
+  List<Task> tasks(String name) {
+    return tasks.getOrDefault(name, List.of());
+  }
+
+  /** The tasks that may write to it now, as far as managers know. */
+  List<Task> running(String name) {
+    return tasks(name).stream().filter(task -> TaskStates.onAgent(task) && task.getCopyFromNodeId().isEmpty()
+        && view.get(Table.NODE, task.getNodeId()).filter(node -> !NodeFitness.down(node)).isPresent()).toList();
+  }
+
+  /** The volume without its copies. */
+  LocalVolume.Builder describe(String name) {
+    LocalVolume.Builder volume = LocalVolume.newBuilder().setName(name);
+    services(name).forEach(service -> volume.addUsersBuilder().setServiceId(service.getId())
+        .setServiceName(service.getSpec().getAnnotations().getName()).addAllNodeIds(nodesOf(service, name)));
+    Optional<VolumeHome> home = Homes.named(name, view);
+    if (home.isEmpty()) {
+      return volume.setState("no home");
+    }
+    volume.setHasHome(true).setNodeId(home.get().nodeId())
+        .setNodeName(NodeName.of(view.get(Table.NODE, home.get().nodeId()), home.get().nodeName()));
+    return home.get().isForgotten() ? volume.setState("its next task chooses the node") : withState(volume, home.get());
+  }
+
+  private List<String> nodesOf(Service service, String name) {
+    List<Task> own = tasks(name).stream().filter(task -> task.getServiceId().equals(service.getId())).toList();
+    List<String> now = own.stream().filter(task -> TaskStates.onAgent(task) && TaskStates.wanted(task)).map(Task::getNodeId)
+        .distinct().sorted().toList();
+    return !now.isEmpty() ? now : own.stream()
+        .filter(task -> TaskStates.mayHaveOutput(task) && TaskStates.observed(task) != TaskState.REJECTED_VALUE
+            && !task.getNodeId().isEmpty() && task.getCopyFromNodeId().isEmpty())
+        .max(TaskTime.FIRST_MADE_FIRST).map(Task::getNodeId).stream().toList();
+  }
+
+  private LocalVolume.Builder withState(LocalVolume.Builder volume, VolumeHome home) {
+    Optional<Task> carrier = Homes.carrier(home, view);
+    if (carrier.isPresent()) {
+      TaskStatus status = carrier.get().getStatus();
+      return volume.setMoving(true).setState("moves to " + nameOf(carrier.get().getNodeId()) + ": "
+          + (status.getErr().isEmpty() ? status.getMessage() : status.getErr()));
+    }
+    boolean leaves = !home.movesTo().isEmpty() && view.get(Table.NODE, home.nodeId()).filter(NodeFitness::drained).isPresent();
+    if (!running(home.name()).isEmpty()) {
+      return volume.setMoving(leaves).setState(leaves ? "waits for its tasks to stop" : "in use");
+    }
+    List<Task> waiting = tasks(home.name()).stream().filter(task -> TaskStates.wanted(task) && TaskStates.unassigned(task))
+        .toList();
+    if (waiting.isEmpty()) {
+      return volume.setState(leaves ? "moves to " + nameOf(home.movesTo()) + " with its next task" : "kept, no task");
+    }
+    boolean comes = waiting.stream().anyMatch(task -> task.getStatus().getErr().isEmpty());
+    return volume.setMoving(leaves && comes)
+        .setState(comes ? "waits for its next task" : waiting.getFirst().getStatus().getErr());
+  }
+
+  private String nameOf(String nodeId) {
+    return NodeName.of(view.get(Table.NODE, nodeId), nodeId);
+  }
+}
