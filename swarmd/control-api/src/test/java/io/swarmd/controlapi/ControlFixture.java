@@ -21,9 +21,14 @@ import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.Network;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.LocalVolumesCall;
+import io.swarmd.api.v1.NodeVolumes;
 import io.swarmd.api.v1.User;
+import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.controlapi.access.AccessCheck;
 import io.swarmd.controlapi.access.AccessService;
+import io.swarmd.controlapi.home.LocalVolumesService;
+import io.swarmd.controlapi.home.VolumeHomesService;
 import io.swarmd.controlapi.watch.WatchService;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.proto.CallingUser;
@@ -31,8 +36,13 @@ import io.swarmd.store.fixture.GivenGroup;
 import io.swarmd.store.simulated.StoreFixture;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** The Control service over gRPC, with simulated time: a call is made, time passes, the response is there. */
 final class ControlFixture implements AutoCloseable {
@@ -42,6 +52,8 @@ final class ControlFixture implements AutoCloseable {
   final GivenGroup managers = new GivenGroup();
   final ScriptedAuthorities externals = new ScriptedAuthorities();
   final HeldStreams streams = new HeldStreams();
+  /** The local volumes of each node. */
+  final Map<String, List<VolumeCopy>> disks = new HashMap<>();
   final ManagedChannel channel;
   private final Server server;
   /** For whom the next calls are made; null for the node itself. */
@@ -53,6 +65,8 @@ final class ControlFixture implements AutoCloseable {
       server = InProcessServerBuilder.forName(name).directExecutor()
           .addService(new ControlService(environment, store.store(), managers, Runnable::run, externals))
           .addService(new AccessService(environment, store.store(), managers, Runnable::run))
+          .addService(new LocalVolumesService(environment, store.store(), managers, Runnable::run, this::askNodes))
+          .addService(new VolumeHomesService(environment, store.store(), managers, Runnable::run, this::askNodes))
           .addService(new WatchService(environment, store.store()))
           .addService(streams.logs()).addService(streams.connections())
           .intercept(new AccessCheck(environment, store.store()))
@@ -68,6 +82,19 @@ final class ControlFixture implements AutoCloseable {
       throw new IllegalStateException(impossible);
     }
     channel = InProcessChannelBuilder.forName(name).directExecutor().build();
+  }
+
+  private CompletableFuture<Map<String, NodeVolumes>> askNodes(List<String> nodeIds, LocalVolumesCall call) {
+    Map<String, NodeVolumes> answers = new HashMap<>();
+    for (String id : nodeIds) {
+      Map<Boolean, List<VolumeCopy>> named = disks.getOrDefault(id, List.of()).stream()
+          .collect(Collectors.partitioningBy(copy -> call.getNamesCount() == 0 || call.getNamesList().contains(copy.getName())));
+      answers.put(id, NodeVolumes.newBuilder().addAllVolumes(named.get(true)).build());
+      if (call.getRemove()) {
+        disks.put(id, named.get(false));
+      }
+    }
+    return CompletableFuture.completedFuture(answers);
   }
 
   /** Calls a method and runs everything that is due. */

@@ -66,10 +66,17 @@ final class VolumeUses {
     return tasks.getOrDefault(name, List.of());
   }
 
-  /** The tasks that may write to it now, as far as managers know. */
+  /** The tasks that may write to it now, as far as managers know, and that its home would bind. */
   List<Task> running(String name) {
     return tasks(name).stream().filter(task -> TaskStates.onAgent(task) && task.getCopyFromNodeId().isEmpty()
-        && view.get(Table.NODE, task.getNodeId()).filter(node -> !NodeFitness.down(node)).isPresent()).toList();
+        && view.get(Table.NODE, task.getNodeId()).filter(node -> !NodeFitness.down(node)).isPresent()
+        && followsHome(task, name)).toList();
+  }
+
+  private boolean followsHome(Task task, String name) {
+    ServiceSpec service = view.get(Table.SERVICE, task.getServiceId()).orElseThrow().getSpec();
+    return task.getSpec().getContainer().getMountsList().stream().anyMatch(mount -> VolumeNames.followsHome(mount, service)
+        && VolumeNames.mounted(mount, task.getServiceAnnotations(), task.getSlot()).filter(name::equals).isPresent());
   }
 
   /** The volume without its copies. */

@@ -107,14 +107,14 @@ public class Cluster implements Managers {
   public final SimulatedWorker addWorker(String nodeId) {
     SimulatedWorker worker = new SimulatedWorker(environment, nodeId, machines.describe(nodeId),
         new SimulatedConnections(environment, network, this, nodeId), disks.on(nodeId), observer);
-    worker.machine().data().readOthersBy((source, task) -> network.call(nodeId, source, () -> dataOf(source, task)));
+    worker.machine().data().readOthersBy(source -> network.call(nodeId, source, () -> dataOf(source)));
     workers.add(worker);
     return worker;
   }
 
-  private CompletableFuture<Long> dataOf(String nodeId, Task task) {
+  private CompletableFuture<Map<String, Long>> dataOf(String nodeId) {
     return workers.stream().filter(worker -> worker.nodeId().equals(nodeId) && worker.isRunning()).findFirst()
-        .map(worker -> CompletableFuture.completedFuture(worker.machine().data().of(task)))
+        .map(worker -> CompletableFuture.completedFuture(worker.machine().data().all()))
         .orElseGet(() -> CompletableFuture.failedFuture(Status.UNAVAILABLE.asRuntimeException()));
   }
 

@@ -7,6 +7,7 @@ import io.swarmd.api.IssueNodeCertificateRequest;
 import io.swarmd.api.IssueNodeCertificateResponse;
 import io.swarmd.ca.service.NodeCertificateService;
 import io.swarmd.controlapi.ControlService;
+import io.swarmd.controlapi.home.VolumeHomesService;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.network.NetworkFeed;
 import io.swarmd.dispatcher.network.NetworkLimits;
@@ -22,8 +23,10 @@ import io.swarmd.store.simulated.SimulatedGroup;
 import io.swarmd.volumes.DriverControllers;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A simulated manager: its store over the simulated log, the leader's components and the control API. It can crash and restart.
@@ -103,6 +106,12 @@ public final class SimulatedManager {
   /** The control API, while the manager runs. */
   public Optional<ControlService> control() {
     return running.map(Running::control);
+  }
+
+  /** The calls for the homes of volumes, while the manager runs. Its nodes report no volumes. */
+  public Optional<VolumeHomesService> homes() {
+    return running.map(now -> new VolumeHomesService(now.process(), observer.storeOf("control-api", now.store()), members,
+        Runnable::run, (_, _) -> CompletableFuture.completedFuture(Map.of())));
   }
 
   /** Whether this manager considers itself the leader. */

@@ -9,6 +9,7 @@ import io.swarmd.api.v1.CountedRequests;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.rollout.ErrorCounters;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -73,14 +74,14 @@ public final class SimulatedTask implements TaskController {
       if (task.getCopyFromNodeId().isEmpty()) {
         machine.later(machine.behavior().prepare(), () -> finishPreparing(prepared));
       } else {
-        CompletableFuture<Long> copy = machine.data().beginCopy(task);
+        CompletableFuture<Map<String, Long>> copy = machine.data().beginCopy(task);
         machine.later(LONGEST_COPY, () -> finishCopying(prepared, copy));
       }
     }
     return preparing.get().copy();
   }
 
-  private void finishCopying(CompletableFuture<Void> prepared, CompletableFuture<Long> copy) {
+  private void finishCopying(CompletableFuture<Void> prepared, CompletableFuture<Map<String, Long>> copy) {
     if (phase != Phase.NEW || preparing.filter(prepared::equals).isEmpty()) {
       return;
     }

@@ -1,15 +1,23 @@
 package io.swarmd.simulation.machine;
 
+import io.swarmd.api.Mount;
 import io.swarmd.api.Task;
 import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.simulation.observe.Observer;
+import io.swarmd.store.home.Homes;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** The local volumes of sticky slots on one machine. Each is a count of writes. A task writes when it starts and when it ends. */
+/** The data of sticky slots and the named volumes on one machine. Each is a count of writes: a task's start and its end. */
 public final class SlotData {
 
   /** What a copy holds until it is whole. No task can count from here to a real value. */
@@ -18,15 +26,15 @@ public final class SlotData {
   private final Map<String, Long> writes = new HashMap<>();
   private final String nodeId;
   private final Observer observer;
-  private BiFunction<String, Task, CompletableFuture<Long>> others = (node, task) -> new CompletableFuture<>();
+  private Function<String, CompletableFuture<Map<String, Long>>> others = node -> new CompletableFuture<>();
 
   SlotData(String nodeId, Observer observer) {
     this.nodeId = nodeId;
     this.observer = observer;
   }
 
-  /** @param reader asks the node with this id for the data of the task's slot; it may fail, or never answer */
-  public void readOthersBy(BiFunction<String, Task, CompletableFuture<Long>> reader) {
+  /** @param reader asks the node with this id for all its data; it may fail, or never answer */
+  public void readOthersBy(Function<String, CompletableFuture<Map<String, Long>>> reader) {
     others = reader;
   }
 
@@ -35,7 +43,15 @@ public final class SlotData {
     return writes.getOrDefault(slot(task), 0L);
   }
 
+  /** The writes of each slot and volume. */
+  public Map<String, Long> all() {
+    return Map.copyOf(writes);
+  }
+
   void write(Task task, boolean starts) {
+    for (String volume : Homes.mountedBy(task)) {
+      observer.volumeWritten(task, volume, nodeId, writes.merge(volume, 1L, Long::sum) - 1, starts);
+    }
     if (Sticky.of(task.getServiceAnnotations()) != Sticky.OFF) {
       long found = of(task);
       writes.put(slot(task), found + 1);
@@ -44,13 +60,20 @@ public final class SlotData {
   }
 
   /** What was here is lost at once. The result is what the source had when it was asked. */
-  CompletableFuture<Long> beginCopy(Task task) {
-    writes.put(slot(task), TORN);
-    return others.apply(task.getCopyFromNodeId(), task);
+  CompletableFuture<Map<String, Long>> beginCopy(Task task) {
+    copied(task).forEach(name -> writes.put(name, TORN));
+    return others.apply(task.getCopyFromNodeId());
   }
 
-  void endCopy(Task task, long copied) {
-    writes.put(slot(task), copied);
+  void endCopy(Task task, Map<String, Long> source) {
+    copied(task).forEach(name -> writes.put(name, source.getOrDefault(name, 0L)));
+  }
+
+  private static Stream<String> copied(Task task) {
+    List<Mount> mounts = task.getSpec().getContainer().getMountsList();
+    return Stream.concat(Stream.of(slot(task)), IntStream.range(0, mounts.size()).filter(at -> SlotVolumes.copies(task, at))
+        .mapToObj(at -> VolumeNames.mounted(mounts.get(at), task.getServiceAnnotations(), task.getSlot()))
+        .flatMap(Optional::stream));
   }
 
   private static String slot(Task task) {

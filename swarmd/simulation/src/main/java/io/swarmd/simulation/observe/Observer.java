@@ -35,6 +35,9 @@ public interface Observer {
    */
   default void taskWrites(Task task, String nodeId, long found, boolean starts) {}
 
+  /** The same for a volume that the task mounts by its name. */
+  default void volumeWritten(Task task, String volume, String nodeId, long found, boolean starts) {}
+
   /** A leader has sent the command of a scheduled job to a task. */
   default void commandRuns(String taskId, String job) {}
 

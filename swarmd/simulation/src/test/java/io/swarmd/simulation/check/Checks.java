@@ -52,6 +52,11 @@ public final class Checks implements Observer {
   }
 
   @Override
+  public void volumeWritten(Task task, String volume, String nodeId, long found, boolean starts) {
+    commits.sticky().volumeWritten(task, volume, nodeId, found, starts);
+  }
+
+  @Override
   public void agentStarted(String nodeId) {
     networks(nodeId).agentStarted();
   }

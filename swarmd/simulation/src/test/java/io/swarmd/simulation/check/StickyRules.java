@@ -8,12 +8,14 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.home.Homes;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,7 +26,8 @@ import java.util.TreeSet;
 
 /**
  * Checks on the machines that a sticky slot never has two writers, and that no task starts on data that lacks a write
- * (orchestration sheet, 24.3 and 24.4). A slot begins anew when it is forgotten or its label is removed.
+ * (orchestration sheet, 24.3 and 24.4). A slot begins anew when it is forgotten or its label is removed. The same holds for a
+ * volume with a home, which tasks of different services or slots may write to together.
  */
 public final class StickyRules {
 
@@ -48,6 +51,7 @@ public final class StickyRules {
 
   void check(ChangeSet committed) {
     for (Change<?> change : committed.changes()) {
+      checkVolumes(change, committed.after());
       switch (change.object()) {
         case Task task when change instanceof Change.Updated<?> updated && TaskStates.unassigned((Task) updated.old())
             && TaskStates.onAgent(task) && Sticky.isOn(committed.after().get(Table.SERVICE, task.getServiceId())) ->
@@ -60,29 +64,49 @@ public final class StickyRules {
     }
   }
 
+  private void checkVolumes(Change<?> change, StoreView after) {
+    if (change instanceof Change.Updated<?>(var _, Task task, Task old) && TaskStates.unassigned(old)
+        && TaskStates.onAgent(task)) {
+      Homes.of(task, after).forEach(home -> slots.computeIfAbsent(home.id(), id -> new Life()).tasks.add(task.getId()));
+    } else if (change.object() instanceof Resource home && VolumeHome.of(home).isPresent() && (change instanceof Change.Deleted<?>
+        || change instanceof Change.Updated<?>(var _, var _, Resource old)
+            && !VolumeHome.dataId(old).equals(VolumeHome.dataId(home)))) {
+      slots.remove(home.getId());
+    }
+  }
+
   /** Changes were missed, and a slot may have been forgotten by one of them. */
   void forget() {
     slots.clear();
   }
 
   void written(Task task, String nodeId, long found, boolean starts) {
-    Life life = slots.get(slot(task));
+    written(slot(task), "", task, nodeId, found, starts);
+  }
+
+  void volumeWritten(Task task, String volume, String nodeId, long found, boolean starts) {
+    written(VolumeHome.id(volume), task.getServiceAnnotations().getName() + "." + task.getSlot() + ".", task, nodeId, found,
+        starts);
+  }
+
+  /** @param place no two writers may have the same */
+  private void written(String data, String place, Task task, String nodeId, long found, boolean starts) {
+    Life life = slots.get(data);
     if (life == null || !life.tasks.contains(task.getId())) {
       return;
     }
-    if (starts && !life.writers.isEmpty()) {
-      violations.add("two writers of " + slot(task) + ": " + life.writers + " and " + task.getId() + " on " + nodeId);
+    if (starts && life.writers.stream().anyMatch(writer -> writer.startsWith(place))) {
+      violations.add("two writers of " + data + ": " + life.writers + " and " + task.getId() + " on " + nodeId);
     }
     if (life.writes.filter(all -> all != found).isPresent()) {
-      violations.add(task.getId() + " found " + found + " of " + life.writes.get() + " writes of " + slot(task)
-          + " on " + nodeId);
+      violations.add(task.getId() + " found " + found + " of " + life.writes.get() + " writes of " + data + " on " + nodeId);
     }
     if (starts) {
-      life.writers.add(task.getId());
+      life.writers.add(place + task.getId());
       returns += life.lastNode.equals(nodeId) ? 1 : 0;
       moves += life.lastNode.isEmpty() || life.lastNode.equals(nodeId) ? 0 : 1;
     } else {
-      life.writers.remove(task.getId());
+      life.writers.remove(place + task.getId());
     }
     life.writes = Optional.of(found + 1);
     life.lastNode = nodeId;

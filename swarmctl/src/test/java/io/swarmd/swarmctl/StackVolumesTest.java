@@ -1,0 +1,241 @@
+package io.swarmd.swarmctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.stub.StreamObserver;
+import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.Node;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.v1.CreateHomesRequest;
+import io.swarmd.api.v1.CreateHomesResponse;
+import io.swarmd.api.v1.HomeGroup;
+import io.swarmd.api.v1.ListLocalVolumesRequest;
+import io.swarmd.api.v1.ListLocalVolumesResponse;
+import io.swarmd.api.v1.LocalVolume;
+import io.swarmd.api.v1.LocalVolumesGrpc;
+import io.swarmd.api.v1.VolumeCopy;
+import io.swarmd.api.v1.VolumeHomesGrpc;
+import io.swarmd.model.sticky.Sticky;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a deploy and a drain do about local volumes (orchestration sheet, 24.10). */
+class StackVolumesTest {
+
+  private static final String DB = "db: {image: db, volumes: ['data:/data']}";
+
+  private final Map<String, LocalVolume.Builder> volumes = new TreeMap<>();
+  private final ListLocalVolumesResponse.Builder answer = ListLocalVolumesResponse.newBuilder().setNodeId("m1");
+  private final List<HomeGroup> made = new ArrayList<>();
+  private final CommandLineFixture line = new CommandLineFixture(new Lists(), new Changes());
+  @TempDir private Path folder;
+
+  private final class Lists extends LocalVolumesGrpc.LocalVolumesImplBase {
+    @Override
+    public void listLocalVolumes(ListLocalVolumesRequest request, StreamObserver<ListLocalVolumesResponse> observer) {
+      ListLocalVolumesResponse.Builder response = answer.clone();
+      (request.getNamesCount() == 0 ? List.copyOf(volumes.keySet()) : request.getNamesList())
+          .forEach(name -> response.addVolumes(volume(name)));
+      observer.onNext(response.build());
+      observer.onCompleted();
+    }
+  }
+
+  private final class Changes extends VolumeHomesGrpc.VolumeHomesImplBase {
+    @Override
+    public void createHomes(CreateHomesRequest request, StreamObserver<CreateHomesResponse> observer) {
+      made.addAll(request.getGroupsList());
+      observer.onNext(CreateHomesResponse.getDefaultInstance());
+      observer.onCompleted();
+    }
+  }
+
+  @BeforeEach
+  void twoNodes() {
+    for (String name : List.of("m1", "w1")) {
+      Node.Builder node = Node.newBuilder().setId(name);
+      node.getDescriptionBuilder().setHostname(name);
+      line.control.nodes.add(node.build());
+    }
+    line.environment.put("SWARM_SOCKET", folder.toString());
+  }
+
+  @AfterEach
+  void close() {
+    line.close();
+  }
+
+  private LocalVolume.Builder volume(String name) {
+    return volumes.computeIfAbsent(name, _ -> LocalVolume.newBuilder().setName(name).setOwned(true));
+  }
+
+  private VolumeCopy.Builder copy(String name, String node) {
+    return volume(name).addCopiesBuilder().setName(name).setNodeId(node).setNodeName(node).setDriver("local");
+  }
+
+  private void home(String name, String node) {
+    volume(name).setHasHome(true).setNodeId(node).setNodeName(node).setState("in use");
+  }
+
+  private int deploy(String services, String... flags) throws IOException {
+    Path file = Files.writeString(folder.resolve("compose.yaml"), "services:\n" + services.indent(2)
+        + "volumes: {data: {}, more: {}, cache: {labels: {swarmd.home: 'false'}},"
+        + " nfs: {driver_opts: {type: nfs, device: ':/new'}}}\n");
+    line.control.changes.clear();
+    return line.run(Stream.concat(Stream.of("stack", "deploy", "-c", file.toString(), "shop"), Stream.of(flags))
+        .toArray(String[]::new));
+  }
+
+  private void refused(String services, String... texts) throws IOException {
+    assertThat(deploy(services)).isNotZero();
+    assertThat(line.err).contains(texts);
+    assertThat(line.control.changes).isEmpty();
+    assertThat(made).isEmpty();
+  }
+
+  private ServiceSpec created() {
+    return line.control.changes.stream().filter(CreateServiceRequest.class::isInstance).map(CreateServiceRequest.class::cast)
+        .findFirst().orElseThrow().getSpec();
+  }
+
+  /** Has the service run on w1, as an earlier release made it. */
+  private void runs(String service) throws IOException {
+    answer.setNoHomes("m2 is older");
+    assertThat(deploy(service)).isZero();
+    answer.clearNoHomes();
+    line.control.services.clear();
+    line.control.services.add(Service.newBuilder().setId("db-id").setSpec(created()).build());
+    volume("shop_data").addUsersBuilder().setServiceId("db-id").setServiceName("shop_db").addNodeIds("w1");
+  }
+
+  @Test
+  void dataThatComposeLeftIsFoundAndDecidesForWhatIsMountedWithIt() throws IOException {
+    copy("shop_data", "w1");
+
+    assertThat(deploy(DB + "\njob: {image: db, volumes: ['data:/data', 'more:/more', 'cache:/cache', 'nfs:/nfs']}")).isZero();
+    assertThat(line.out).contains("Keeping volume shop_data on w1\nKeeping volume shop_more on w1\n");
+    assertThat(made).containsExactly(HomeGroup.newBuilder().addNames("shop_data").addNames("shop_more").setNodeId("w1").build());
+  }
+
+  @Test
+  void unclearDataStopsTheDeploy() throws IOException {
+    copy("shop_data", "m1").setMeasured(true).setSize(2048).setChangedSeconds(60);
+    copy("shop_more", "w1");
+    refused("db: {image: db, volumes: ['data:/data', 'more:/more']}", "volume shop_data on m1 and volume shop_more on w1");
+    refused("db: {image: db, volumes: ['more:/more'], deploy: {placement: {constraints: [node.hostname==m1]}}}",
+        "the constraints of shop_db rule out w1");
+    copy("shop_data", "w1");
+    refused(DB, "is on m1 (2.0 KiB, changed 1970-01-01T00:01:00Z) and w1", "swarmctl volume home shop_data NODE");
+    volume("shop_data").clearCopies();
+    refused("""
+        a: {image: db, volumes: ['data:/data'], deploy: {placement: {constraints: [node.hostname==m1]}}}
+        b: {image: db, volumes: ['data:/data'], deploy: {placement: {constraints: [node.hostname==w1]}}}""",
+        "shop_a and shop_b share volume shop_data");
+    answer.addUnaskedBuilder().setNodeId("w1").setNodeName("w1").setReason("it is down").setAway(true);
+    refused(DB, "w1 may have volume shop_data, and cannot be asked (it is down)");
+    answer.clearUnasked();
+    home("shop_more", "m1");
+    refused("db: {image: db, volumes: ['more:/more']}", "is not on its home m1, but on w1");
+  }
+
+  @Test
+  void containersOfComposeStopTheDeploy() throws IOException {
+    copy("shop_data", "m1").addContainers("shop-db-1").setComposeProject("shop");
+    refused(DB, "in use on m1 by the container shop-db-1", "docker compose down");
+    copy("shop:" + folder.resolve("rows"), "m1").addContainers("other");
+    refused("db: {image: db, volumes: ['./rows:/data']}", "rows is in use on m1 by the container other");
+  }
+
+  @Test
+  void folderHasItsHomeWhereTheCommandIsTyped() throws IOException {
+    assertThat(deploy("db: {image: db, volumes: ['./rows:/data', '/srv:/srv']}")).isZero();
+    assertThat(made).containsExactly(HomeGroup.newBuilder().addNames("shop:" + folder.resolve("rows")).setNodeId("m1").build());
+  }
+
+  @Test
+  void namelessVolumesGetAHomeForEachReplica() throws IOException {
+    assertThat(deploy("db: {image: db, volumes: [/var/data], deploy: {replicas: 2}}")).isZero();
+
+    assertThat(created().getTask().getContainer().getMounts(0).getSource()).isEqualTo("shop_db.{{.Task.Slot}}.var-data.7573befa");
+    assertThat(made).extracting(group -> String.join(" ", group.getNamesList()))
+        .containsExactly("shop_db.1.var-data.7573befa", "shop_db.2.var-data.7573befa");
+    assertThat(line.err).isEmpty();
+  }
+
+  @Test
+  void stackThatRunsIsLeftAloneUntilItsDataIsKept() throws IOException {
+    String service = "db: {image: db, volumes: ['data:/data', /logs]}";
+    runs(service);
+    ServiceSpec before = created();
+
+    assertThat(deploy(service)).isZero();
+    assertThat(line.err).contains("volume shop_data has no home", "--keep-data", "an empty volume at /logs");
+    assertThat(made).isEmpty();
+    assertThat(deploy(service, "--keep-data")).isZero();
+    assertThat(made).containsExactly(HomeGroup.newBuilder().addNames("shop_data").setNodeId("w1").build());
+    assertThat(line.control.changes).filteredOn(UpdateServiceRequest.class::isInstance)
+        .allMatch(update -> ((UpdateServiceRequest) update).getSpec().getTask().equals(before.getTask()));
+  }
+
+  @Test
+  void stickyLabelNeitherPinsTheWrongNodeNorTakesTheHomeAlongWhenItGoes() throws IOException {
+    runs(DB);
+    copy("shop_data", "m1");
+    refused("db: {image: db, volumes: ['data:/data'], deploy: {labels: {swarmd.sticky: 'true'},"
+        + " placement: {constraints: [node.hostname==m1]}}}", "rule out w1", "volume home shop_data NODE", "It is on m1");
+
+    Service.Builder sticky = line.control.services.removeFirst().toBuilder();
+    sticky.getSpecBuilder().getAnnotationsBuilder().putLabels(Sticky.LABEL, "true");
+    line.control.services.add(sticky.build());
+    assertThat(deploy(DB)).isZero();
+    assertThat(made).containsExactly(HomeGroup.newBuilder().addNames("shop_data").setNodeId("w1").build());
+  }
+
+  @Test
+  void otherOptionsAndSeveralWritersAreNamed() throws IOException {
+    copy("shop_nfs", "w1").putOptions("type", "nfs").putOptions("device", ":/old");
+
+    assertThat(deploy("db: {image: db, volumes: ['data:/data', 'nfs:/nfs'], deploy: {replicas: 2}}")).isZero();
+    assertThat(line.err).contains("w1 has volume shop_nfs with another driver or other options",
+        "the replicas of shop_db run on one node and write to volume shop_data");
+  }
+
+  @Test
+  void drainNamesTheVolumes() throws IOException {
+    runs(DB);
+    line.shows("node", "drain", "w1");
+    assertThat(line.err).contains("volume shop_data has no home: shop_db will start elsewhere without its data");
+
+    line.control.changes.clear();
+    home("shop_data", "w1");
+    assertThat(line.run("node", "drain", "w1")).isNotZero();
+    assertThat(line.err).contains("w1 has volume shop_data (shop_db). Add --move-data");
+    assertThat(line.control.changes).isEmpty();
+  }
+
+  @Test
+  void listShowsEachCopyAndKeepsLocalVolumesFromScripts() {
+    home("shop_data", "w1");
+    volume("shop_data").addUsersBuilder().setServiceName("shop_db");
+    copy("shop_data", "m1");
+    copy("shop_data", "w1").setMeasured(true).setSize(2048);
+
+    assertThat(line.shows("volume", "ls")).containsPattern("shop_data +w1 +2.0 KiB +shop_db +in use\n"
+        + "shop_data +m1 +unused copy; its home is w1");
+    assertThat(line.shows("volume", "ls", "-q")).isEmpty();
+    assertThat(line.run("volume", "rm", "--force", "shop_data", "--node", "m1")).isNotZero();
+    assertThat(line.err).contains("This deletes volume shop_data with all its data on m1. Go on?", "nothing was removed");
+  }
+}

@@ -1,0 +1,234 @@
+package io.swarmd.controlapi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.util.concurrent.ListenableFuture;
+import io.swarmd.api.ListResourcesRequest;
+import io.swarmd.api.Mount;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeRole;
+import io.swarmd.api.NodeSpec.Availability;
+import io.swarmd.api.NodeStatus;
+import io.swarmd.api.RemoveServiceRequest;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.CreateHomesRequest;
+import io.swarmd.api.v1.HomeGroup;
+import io.swarmd.api.v1.ListLocalVolumesRequest;
+import io.swarmd.api.v1.ListLocalVolumesResponse;
+import io.swarmd.api.v1.LocalVolume;
+import io.swarmd.api.v1.LocalVolumesGrpc;
+import io.swarmd.api.v1.MoveHomesRequest;
+import io.swarmd.api.v1.RemoveLocalVolumeRequest;
+import io.swarmd.api.v1.SetHomeRequest;
+import io.swarmd.api.v1.Team;
+import io.swarmd.api.v1.UnaskedNode;
+import io.swarmd.api.v1.User;
+import io.swarmd.api.v1.VolumeCopy;
+import io.swarmd.api.v1.VolumeHomesGrpc;
+import io.swarmd.api.v1.VolumeHomesGrpc.VolumeHomesFutureStub;
+import io.swarmd.model.access.Policy;
+import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.release.Release;
+import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.store.Table;
+import io.swarmd.store.home.Homes;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The calls for local volumes and their homes (orchestration sheet, 24.8 and 24.9). */
+class LocalVolumesTest {
+
+  private final ControlFixture control = new ControlFixture();
+
+  @BeforeEach
+  void threeNodes() {
+    List.of("a", "b", "c").forEach(name -> control.store.commit(node(name).build()));
+  }
+
+  @AfterEach
+  void close() {
+    control.close();
+  }
+
+  private static Node.Builder node(String name) {
+    Node.Builder node = Node.newBuilder().setId(name);
+    node.getDescriptionBuilder().setHostname(name).setCanManage(true).setRelease(Release.CURRENT.number()).getEngineBuilder()
+        .putLabels(NetworkCarrier.EXECUTOR_LABEL, "docker").putLabels(Sticky.COPIES_LABEL, "true");
+    node.getStatusBuilder().setState(NodeStatus.State.READY);
+    return node;
+  }
+
+  private void change(String id, Consumer<Node.Builder> change) {
+    Node.Builder node = control.store.get(Table.NODE, id).toBuilder();
+    change.accept(node);
+    control.store.commit(node.build());
+  }
+
+  private static ServiceSpec.Builder spec(String name, String... volumes) {
+    ServiceSpec.Builder spec = ControlFixture.spec(name);
+    List.of(volumes).forEach(volume -> spec.getTaskBuilder().getContainerBuilder().addMountsBuilder()
+        .setType(Mount.Type.VOLUME).setSource(volume).setTarget("/" + volume));
+    return spec;
+  }
+
+  private static ServiceSpec.Builder on(String constraint, ServiceSpec.Builder spec) {
+    spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.hostname" + constraint);
+    return spec;
+  }
+
+  private <R> R homes(Function<VolumeHomesFutureStub, ListenableFuture<R>> call) {
+    return control.call(_ -> call.apply(VolumeHomesGrpc.newFutureStub(control.channel)));
+  }
+
+  private Map<String, String> create(HomeGroup.Builder group) {
+    return homes(stub -> stub.createHomes(CreateHomesRequest.newBuilder().addGroups(group).build())).getNodesMap();
+  }
+
+  private void set(String name, String node) {
+    homes(stub -> stub.setHome(SetHomeRequest.newBuilder().setName(name).setNodeId(node).build()));
+  }
+
+  private Map<String, String> move(String node, boolean dryRun) {
+    return homes(stub -> stub.moveHomes(MoveHomesRequest.newBuilder().setNodeId(node).setDryRun(dryRun).build())).getNodesMap();
+  }
+
+  private List<String> remove(String name, String node) {
+    return homes(stub -> stub.removeLocalVolume(RemoveLocalVolumeRequest.newBuilder().setName(name).setNodeId(node).build()))
+        .getNodeNamesList();
+  }
+
+  private ListLocalVolumesResponse list(String... names) {
+    return control.call(_ -> LocalVolumesGrpc.newFutureStub(control.channel)
+        .listLocalVolumes(ListLocalVolumesRequest.newBuilder().addAllNames(List.of(names)).build()));
+  }
+
+  private Optional<VolumeHome> home(String name) {
+    return Homes.named(name, control.store.store().view());
+  }
+
+  private static VolumeCopy copy(String name) {
+    return VolumeCopy.newBuilder().setName(name).setDriver("local").putOptions("o", "uid=0").build();
+  }
+
+  private void as(String name) {
+    control.user = User.newBuilder().setName(name).setWay(User.Way.CERTIFICATE).build();
+  }
+
+  @Test
+  void sharedVolumesGetANodeThatAllTheirServicesCanRunOn() {
+    assertThat(create(HomeGroup.newBuilder().addNames("own").addUsers(spec("db", "own")))).containsEntry("own", "");
+    assertThat(create(HomeGroup.newBuilder().addNames("media").addUsers(on("!=a", spec("app", "media")))
+        .addUsers(on("!=b", spec("proxy", "media"))))).containsEntry("media", "c");
+
+    assertThat(create(HomeGroup.newBuilder().addNames("media").addNames("Media").setNodeId("a")))
+        .isEqualTo(Map.of("media", "c", "Media", "c"));
+    assertThatThrownBy(() -> set("../etc", "a")).hasMessageStartingWith("INVALID_ARGUMENT: name: ");
+    assertThatThrownBy(() -> set("media", "z")).hasMessage("NOT_FOUND: node z not found");
+  }
+
+  @Test
+  void noHomeIsMadeWhileAManagerIsOlder() {
+    change("a", node -> node.setRole(NodeRole.MANAGER).getDescriptionBuilder().setRelease(0).setKnowsTeams(true));
+
+    assertThat(list().getNoHomes()).contains("upgrade a");
+    assertThat(list().getUnaskedList()).extracting(UnaskedNode::getReason).containsExactly("its swarmd is too old");
+    assertThatThrownBy(() -> set("data", "b")).hasMessageContaining("a home for a volume needs a newer swarmd");
+  }
+
+  @Test
+  void homeStaysWhileATaskUsesTheVolumeAndOldCopiesStopCountingWhenItChanges() {
+    Service db = control.create(spec("db", "data"));
+    Task.Builder task = Task.newBuilder().setId("t").setServiceId(db.getId()).setSlot(1).setNodeId("a")
+        .setSpec(db.getSpec().getTask()).setServiceAnnotations(db.getSpec().getAnnotations());
+    task.setDesiredState(TaskState.RUNNING).getStatusBuilder().setState(TaskState.RUNNING);
+    control.store.commit(task.build());
+    set("data", "a");
+    String before = VolumeHome.dataId(control.store.get(Table.RESOURCE, VolumeHome.id("data")));
+
+    assertThatThrownBy(() -> set("data", "b")).hasMessageContaining("a task of db uses volume data on a");
+    assertThatThrownBy(() -> set("data", "")).hasMessageContaining("swarmctl service stop db");
+    change("a", node -> node.getStatusBuilder().setState(NodeStatus.State.DOWN));
+    set("data", "b");
+    assertThat(VolumeHome.dataId(control.store.get(Table.RESOURCE, VolumeHome.id("data")))).isNotEqualTo(before);
+    set("data", "");
+    assertThat(home("data").orElseThrow().isForgotten()).isTrue();
+  }
+
+  @Test
+  void volumesThatTasksJoinMoveToOneNodeOrNotAtAll() {
+    control.create(spec("app", "one", "two"));
+    control.create(on("!=b", spec("proxy", "two", "three")));
+    create(HomeGroup.newBuilder().addAllNames(List.of("one", "two", "three", "unused")).setNodeId("a"));
+
+    assertThat(move("a", true)).isEqualTo(Map.of("one", "c", "two", "c", "three", "c"));
+    assertThat(home("one").orElseThrow().movesTo()).isEmpty();
+    assertThatThrownBy(() -> move("a", false)).hasMessageEndingWith("node a is not drained");
+    change("a", node -> node.getSpecBuilder().setAvailability(Availability.DRAIN));
+    move("a", false);
+    assertThat(home("one").orElseThrow().movesTo()).isEqualTo("c");
+    change("c", node -> node.getSpecBuilder().setAvailability(Availability.PAUSE));
+    assertThatThrownBy(() -> move("a", false)).hasMessageContaining("volume one cannot move: no other node");
+  }
+
+  @Test
+  void onlyUnusedDataIsDeleted() {
+    control.disks.putAll(Map.of("a", List.of(copy("data")), "b", List.of(copy("data"))));
+    Service db = control.create(spec("db", "data"));
+    assertThatThrownBy(() -> remove("data", "b")).hasMessageContaining("a service mounts volume data");
+    set("data", "a");
+    assertThatThrownBy(() -> remove("data", "a")).hasMessageContaining("a service mounts volume data");
+    assertThat(remove("data", "b")).containsExactly("b");
+    assertThat(home("data")).isPresent();
+
+    control.call(stub -> stub.removeService(RemoveServiceRequest.newBuilder().setServiceId(db.getId()).build()));
+    change("a", node -> node.getStatusBuilder().setState(NodeStatus.State.DOWN));
+    assertThatThrownBy(() -> remove("data", "")).hasMessageContaining("cannot be deleted on a: it is down");
+    change("a", node -> node.getStatusBuilder().setState(NodeStatus.State.READY));
+    assertThat(remove("data", "")).containsExactly("a");
+    assertThat(home("data")).isEmpty();
+    assertThatThrownBy(() -> remove("data", "")).hasMessageStartingWith("NOT_FOUND");
+  }
+
+  @Test
+  void membersHaveTheirOwnVolumesAndOperatorsMoveThem() {
+    control.store.commit(Policy.EXTENSION);
+    control.store.commit(new Policy(AccessPolicy.newBuilder().addOperators("dave")
+        .addTeams(Team.newBuilder().setName("shop").addStacks("shop").addMembers("alice"))
+        .addTeams(Team.newBuilder().setName("pay").addStacks("pay").addMembers("bob")).build()).toResource(Optional.empty()));
+    control.disks.put("a", List.of(copy("shop_db"), copy("shop_old"), copy("pay_db"), copy("other")));
+    as("alice");
+    create(HomeGroup.newBuilder().addNames("shop_db"));
+    create(HomeGroup.newBuilder().addNames("shop_db").setNodeId("b"));
+    set("shop_db", "a");
+    control.create(spec("shop_db", "shop_db"));
+    assertThat(remove("shop_old", "")).containsExactly("a");
+
+    assertThat(list().getVolumesList()).singleElement().matches(volume -> volume.getName().equals("shop_db") && volume.getOwned()
+        && volume.getNodeName().equals("a") && volume.getCopies(0).getOptionsCount() == 0 && volume.getUsersCount() == 1);
+    assertThat(list("pay_db", "other").getVolumesList()).isEmpty();
+    assertThatThrownBy(() -> move("a", true)).hasMessageStartingWith("PERMISSION_DENIED");
+    as("bob");
+    assertThat(control.call(stub -> stub.listResources(ListResourcesRequest.getDefaultInstance())).getResourcesList()).isEmpty();
+    assertThatThrownBy(() -> set("shop_db", "b")).hasMessageStartingWith("PERMISSION_DENIED");
+    assertThatThrownBy(() -> remove("other", "")).hasMessageStartingWith("PERMISSION_DENIED");
+    assertThatThrownBy(() -> create(HomeGroup.newBuilder().addNames("shop:/srv"))).hasMessageStartingWith("PERMISSION_DENIED");
+
+    change("a", node -> node.getSpecBuilder().setAvailability(Availability.DRAIN));
+    as("dave");
+    assertThat(list().getVolumesList()).hasSize(3).noneMatch(LocalVolume::getOwned);
+    assertThat(move("a", false)).containsEntry("shop_db", "b");
+    assertThatThrownBy(() -> set("shop_db", "b")).hasMessageStartingWith("PERMISSION_DENIED");
+  }
+}

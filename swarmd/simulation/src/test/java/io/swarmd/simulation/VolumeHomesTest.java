@@ -1,0 +1,336 @@
+package io.swarmd.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.api.ContainerSpec;
+import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.Mount;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeDescription;
+import io.swarmd.api.NodeSpec.Availability;
+import io.swarmd.api.RemoveServiceRequest;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.UpdateNodeRequest;
+import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.v1.CreateHomesRequest;
+import io.swarmd.api.v1.MoveHomesRequest;
+import io.swarmd.api.v1.SetHomeRequest;
+import io.swarmd.controlapi.ControlService;
+import io.swarmd.controlapi.home.VolumeHomesService;
+import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.simulation.cluster.CheckedCluster;
+import io.swarmd.simulation.cluster.SimulatedManager;
+import io.swarmd.simulation.cluster.SimulatedWorker;
+import io.swarmd.simulation.machine.TaskBehavior;
+import io.swarmd.simulation.network.Conditions;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.home.Homes;
+import io.swarmd.store.simulated.LogFaults;
+import io.swarmd.testtools.Seeds;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Volumes with homes. All the time the cluster's checks hold that no task misses a write, or runs beside the one it replaces. */
+@Tag("longer")
+class VolumeHomesTest {
+
+  private static final Duration WHILE = Duration.ofMinutes(2);
+  private static final TaskBehavior SLOW_TO_STOP = new TaskBehavior(Duration.ofSeconds(1), Duration.ofSeconds(1),
+      Duration.ofHours(1), 0, 0, 0, 0, 0, Duration.ofSeconds(1), Duration.ofSeconds(1), 0);
+
+  private SimulatedEnvironment environment;
+  private CheckedCluster cluster;
+  private final Answers answers = new Answers();
+
+  @Test
+  void volumeIsFoundAfterUpdatesRemovalAndPowerLoss() {
+    start(1);
+    deploy(spec("db", "data"));
+    String home = home("data");
+
+    update("db", spec -> spec.getTaskBuilder().setForceUpdate(1));
+    pass(WHILE);
+    remove("db");
+    pass(WHILE);
+    deploy(spec("db", "data"));
+    cluster.crash(worker(home), true);
+    pass(WHILE);
+    assertThat(errors()).containsExactly("waits for host-" + home + ", which has volume data: it is down");
+    cluster.start(worker(home));
+    pass(WHILE);
+
+    assertThat(running()).isEqualTo(Map.of("db", home));
+    assertThat(cluster.commits().sticky().returns()).isEqualTo(3);
+  }
+
+  @Test
+  void newServiceWaitsForTheTaskOfTheRemovedOne() {
+    start(1);
+    deploy(spec("db", "data"));
+    SimulatedWorker home = worker(home("data"));
+    Set<String> old = home.machine().running();
+    home.machine().behavior(SLOW_TO_STOP);
+
+    remove("db");
+    pass(Duration.ofSeconds(1));
+    deploy(spec("db", "data"));
+    assertThat(home.machine().running()).isEqualTo(old);
+    pass(Duration.ofHours(1));
+    assertThat(running()).isEqualTo(Map.of("db", home.nodeId()));
+  }
+
+  @Test
+  @Tag("soak")
+  void taskThatWasCutOffForDaysStopsFirst() {
+    start(1);
+    deploy(spec("db", "data"));
+    String home = home("data");
+    worker(home).machine().behavior(SLOW_TO_STOP);
+
+    cluster.cutOff(home);
+    pass(Duration.ofHours(25));
+    cluster.network().healAll();
+    pass(Duration.ofMinutes(65));
+    assertThat(running()).isEqualTo(Map.of("db", home));
+    assertThat(cluster.commits().sticky().returns()).isEqualTo(1);
+  }
+
+  @Test
+  void servicesAndAJobThatShareVolumesRunAndMoveTogether() {
+    start(1);
+    deploy(shop());
+    String home = home("media");
+    assertThat(running()).containsEntry("app", home).containsEntry("proxy", home).containsEntry("db", home);
+
+    setAvailability(home, Availability.DRAIN);
+    pass(WHILE);
+    assertThat(running()).isEmpty();
+    assertThat(errors()).isNotEmpty().allMatch(error -> error.endsWith("it is drained"));
+    move(home);
+    pass(WHILE.multipliedBy(3));
+
+    String next = home("media");
+    assertThat(List.of(home("data"), home("dumps"), home("static"))).containsOnly(next).doesNotContain(home);
+    assertThat(running()).containsEntry("app", next).containsEntry("proxy", next).containsEntry("db", next);
+    assertThat(cluster.commits().sticky().moves()).isEqualTo(4);
+  }
+
+  @Test
+  void stickySlotTakesItsVolumeAlongAndThoseThatShareItFollow() {
+    start(1);
+    ServiceSpec.Builder db = spec("db", "data");
+    db.getAnnotationsBuilder().putLabels(Sticky.LABEL, "move");
+    deploy(db, spec("reader", "data"));
+    String home = home("data");
+
+    setAvailability(home, Availability.DRAIN);
+    pass(WHILE.multipliedBy(2));
+    assertThat(home("data")).isNotEqualTo(home);
+    assertThat(running()).isEqualTo(Map.of("db", home("data"), "reader", home("data")));
+  }
+
+  @Test
+  void cacheAndForgottenVolumeStartElsewhere() {
+    start(1);
+    deploy(spec("db", "data"));
+    String home = home("data");
+    update("db", spec -> spec.getTaskBuilder().getContainerBuilder().getMountsBuilder(0).getVolumeOptionsBuilder()
+        .putLabels(VolumeNames.LABEL, "false"));
+    cluster.crash(worker(home), true);
+    deploy(spec("other", "data"));
+    assertThat(running()).containsOnlyKeys("db");
+
+    homes().setHome(SetHomeRequest.newBuilder().setName("data").build(), answers.then(_ -> { }));
+    pass(WHILE);
+    assertThat(running().get("other")).isEqualTo(home("data")).isNotEqualTo(home);
+  }
+
+  @Test
+  @Tag(Seeds.TAG)
+  void noWriteIsLostUnderAnyFaults() {
+    int moves = 0;
+    for (long seed : Seeds.first(5)) {
+      start(seed);
+      deploy(shop());
+      Random random = new Random(seed);
+      for (int step = 0; step < 40; step++) {
+        disturb(random);
+        pass(Duration.ofMillis(random.nextInt(random.nextBoolean() ? 30_000 : 500)));
+      }
+      cluster.network().healAll();
+      cluster.workers().stream().filter(worker -> !worker.isRunning()).forEach(cluster::start);
+      pass(WHILE);
+      cluster.workers().forEach(worker -> setAvailability(worker.nodeId(), Availability.ACTIVE));
+      deploy(shop());
+      // A move that was broken off may have left the volumes on two nodes. Another one brings them together.
+      List<String> apart = Stream.of("data", "dumps", "media", "static").map(this::home).distinct().toList();
+      for (String node : apart.subList(1, apart.size())) {
+        setAvailability(node, Availability.DRAIN);
+        pass(WHILE);
+        move(node);
+        pass(WHILE.multipliedBy(3));
+      }
+      assertThat(running()).as("seed %d: %s", seed, errors()).containsKeys("app", "proxy", "db");
+      moves += cluster.commits().sticky().moves();
+    }
+    assertThat(moves).isPositive();
+  }
+
+  private void disturb(Random random) {
+    if (cluster.leader().isEmpty()) {
+      return;
+    }
+    SimulatedWorker worker = random.nextBoolean() ? worker(home("media")) : cluster.workers().get(random.nextInt(4));
+    ServiceSpec.Builder service = shop()[random.nextInt(4)];
+    String name = service.getAnnotations().getName();
+    switch (random.nextInt(12)) {
+      case 0 -> {
+        if (worker.isRunning()) {
+          cluster.crash(worker, random.nextBoolean());
+        }
+      }
+      case 1 -> cluster.cutOff(worker.nodeId());
+      case 2, 3, 4 -> {
+        cluster.network().healAll();
+        cluster.workers().stream().filter(each -> !each.isRunning()).forEach(cluster::start);
+      }
+      case 5, 6 -> {
+        setAvailability(worker.nodeId(), Availability.DRAIN);
+        pass(Duration.ofMillis(200));
+        move(worker.nodeId());
+      }
+      case 7 -> cluster.workers().forEach(each -> setAvailability(each.nodeId(), Availability.ACTIVE));
+      case 8 -> update(name, spec -> spec.getTaskBuilder().setForceUpdate(random.nextInt(1000)));
+      case 9 -> {
+        remove(name);
+        pass(Duration.ofMillis(200));
+        create(service);
+      }
+      default -> cluster.group().elect(random.nextInt(3));
+    }
+  }
+
+  /** No task mounts all volumes, and yet they need one node. */
+  private static ServiceSpec.Builder[] shop() {
+    ServiceSpec.Builder job = spec("backup", "data", "dumps", "static");
+    job.getReplicatedJobBuilder().setMaxConcurrent(1).setTotalCompletions(1);
+    job.getAnnotationsBuilder().putLabels(Schedule.LABEL, "* * * * *").putLabels(Schedule.OVERLAP, "replace");
+    return new ServiceSpec.Builder[] {spec("app", "media"), spec("db", "data"), spec("proxy", "media", "static"), job};
+  }
+
+  private static ServiceSpec.Builder spec(String name, String... volumes) {
+    ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+    spec.getAnnotationsBuilder().setName(name);
+    spec.getReplicatedBuilder().setReplicas(1);
+    ContainerSpec.Builder container = spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/db:1");
+    Stream.of(volumes).forEach(
+        volume -> container.addMountsBuilder().setType(Mount.Type.VOLUME).setSource(volume).setTarget("/" + volume));
+    return spec;
+  }
+
+  private void start(long seed) {
+    environment = new SimulatedEnvironment(seed);
+    cluster = new CheckedCluster(environment, 4, LogFaults.NONE);
+    cluster.network().conditions(Conditions.GOOD);
+    for (SimulatedWorker worker : cluster.workers()) {
+      worker.machine().behavior(TaskBehavior.CALM);
+      NodeDescription.Builder machine = worker.machine().describe().join().toBuilder();
+      machine.getEngineBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "simulated");
+      worker.changeHardware(machine.setHostname("host-" + worker.nodeId()).build());
+    }
+    cluster.start();
+    pass(Duration.ofSeconds(10));
+  }
+
+  private void deploy(ServiceSpec.Builder... services) {
+    List<ServiceSpec> specs = Stream.of(services).map(ServiceSpec.Builder::build).toList();
+    CreateHomesRequest.Builder request = CreateHomesRequest.newBuilder();
+    VolumeNames.groups(specs, _ -> true).forEach(names -> request.addGroupsBuilder().addAllNames(names).addAllUsers(specs));
+    homes().createHomes(request.build(), answers.then(_ -> Stream.of(services).forEach(this::create)));
+    pass(WHILE);
+  }
+
+  private void create(ServiceSpec.Builder spec) {
+    cluster.leader().flatMap(SimulatedManager::control).ifPresent(
+        control -> control.createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), answers.then(_ -> { })));
+  }
+
+  private void update(String name, Consumer<ServiceSpec.Builder> change) {
+    for (Service service : view().byName(Table.SERVICE, name)) {
+      ServiceSpec.Builder spec = service.getSpec().toBuilder();
+      change.accept(spec);
+      control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
+          .setServiceVersion(service.getMeta().getVersion()).setSpec(spec).build(), answers.then(_ -> { }));
+    }
+  }
+
+  private void remove(String name) {
+    view().byName(Table.SERVICE, name).forEach(service ->
+        control().removeService(RemoveServiceRequest.newBuilder().setServiceId(service.getId()).build(), answers.then(_ -> { })));
+  }
+
+  private void move(String nodeId) {
+    cluster.leader().flatMap(SimulatedManager::homes).ifPresent(
+        homes -> homes.moveHomes(MoveHomesRequest.newBuilder().setNodeId(nodeId).build(), answers.then(_ -> { })));
+  }
+
+  private void setAvailability(String id, Availability availability) {
+    Node node = view().get(Table.NODE, id).orElseThrow();
+    control().updateNode(UpdateNodeRequest.newBuilder().setNodeId(id).setNodeVersion(node.getMeta().getVersion())
+        .setSpec(node.getSpec().toBuilder().setAvailability(availability)).build(), answers.then(_ -> { }));
+  }
+
+  private void pass(Duration span) {
+    environment.runFor(span);
+    cluster.violations().throwIfAny();
+  }
+
+  /** The nodes on which services really run. */
+  private Map<String, String> running() {
+    return view().all(Table.TASK).stream().filter(task -> task.getStatus().getState() == TaskState.RUNNING
+            && worker(task.getNodeId()).machine().running().contains(task.getId()))
+        .collect(Collectors.toMap(task -> task.getServiceAnnotations().getName(), Task::getNodeId));
+  }
+
+  private List<String> errors() {
+    return view().all(Table.TASK).stream().filter(task -> TaskStates.wanted(task) && !TaskStates.terminal(task))
+        .map(task -> task.getStatus().getErr()).toList();
+  }
+
+  private String home(String volume) {
+    return Homes.named(volume, view()).orElseThrow().nodeId();
+  }
+
+  private SimulatedWorker worker(String nodeId) {
+    return cluster.workers().stream().filter(worker -> worker.nodeId().equals(nodeId)).findFirst().orElseThrow();
+  }
+
+  private ControlService control() {
+    return cluster.leader().flatMap(SimulatedManager::control).orElseThrow();
+  }
+
+  private VolumeHomesService homes() {
+    return cluster.leader().flatMap(SimulatedManager::homes).orElseThrow();
+  }
+
+  private StoreView view() {
+    return cluster.leader().flatMap(SimulatedManager::store).orElseThrow().view();
+  }
+}
