@@ -219,8 +219,8 @@ class StackDeploymentTest {
     line.control.nodes.add(Node.newBuilder().setId("two").build());
     String file = file("web: {image: nginx, volumes: ['./site:/site', '/etc/hosts:/h']}");
     line.shows("stack", "deploy", "-c", file, "shop");
-    assertThat(line.err).isEqualTo("Warning: " + file + ":2: services.web.volumes.0 mounts " + folder.resolve("site")
-        + " of the node that runs the task: copy it to all nodes, or add a constraint\n");
+    assertThat(line.err).isEqualTo("Warning: shop_web mounts " + folder.resolve("site")
+        + " of the node that runs the task: each node has its own data there\n");
   }
 
   @Test

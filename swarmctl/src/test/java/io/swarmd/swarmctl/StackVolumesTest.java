@@ -137,7 +137,7 @@ class StackVolumesTest {
     refused("db: {image: db, volumes: ['more:/more'], deploy: {placement: {constraints: [node.hostname==m1]}}}",
         "the constraints of shop_db rule out w1");
     copy("shop_data", "w1");
-    refused(DB, "is on m1 (2.0 KiB, changed 1970-01-01T00:01:00Z) and w1", "swarmctl volume home shop_data NODE");
+    refused(DB, "is on m1 (2 KiB, changed 1970-01-01T00:01:00Z) and w1", "swarmctl volume home shop_data NODE");
     volume("shop_data").clearCopies();
     refused("""
         a: {image: db, volumes: ['data:/data'], deploy: {placement: {constraints: [node.hostname==m1]}}}
@@ -162,6 +162,16 @@ class StackVolumesTest {
   void folderHasItsHomeWhereTheCommandIsTyped() throws IOException {
     assertThat(deploy("db: {image: db, volumes: ['./rows:/data', '/srv:/srv']}")).isZero();
     assertThat(made).containsExactly(HomeGroup.newBuilder().addNames("shop:" + folder.resolve("rows")).setNodeId("m1").build());
+  }
+
+  @Test
+  void dataIsNotLeftBehindUnnoticed() throws IOException {
+    runs("db: {image: db, volumes: ['/old/rows:/data']}");
+    home("shop:/old/rows", "w1");
+    refused("db: {image: db, volumes: ['./rows:/data']}", "has its data in folder /old/rows on w1");
+
+    assertThat(deploy("db: {image: db, volumes: ['more:/data']}")).isZero();
+    assertThat(line.err).contains("the stack no longer mounts folder /old/rows on w1");
   }
 
   @Test
@@ -232,7 +242,7 @@ class StackVolumesTest {
     copy("shop_data", "m1");
     copy("shop_data", "w1").setMeasured(true).setSize(2048);
 
-    assertThat(line.shows("volume", "ls")).containsPattern("shop_data +w1 +2.0 KiB +shop_db +in use\n"
+    assertThat(line.shows("volume", "ls")).containsPattern("shop_data +w1 +2 KiB +shop_db +in use\n"
         + "shop_data +m1 +unused copy; its home is w1");
     assertThat(line.shows("volume", "ls", "-q")).isEmpty();
     assertThat(line.run("volume", "rm", "--force", "shop_data", "--node", "m1")).isNotZero();

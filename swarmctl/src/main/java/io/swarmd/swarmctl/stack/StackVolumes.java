@@ -8,8 +8,8 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.CreateHomesRequest;
 import io.swarmd.api.v1.ListLocalVolumesRequest;
 import io.swarmd.api.v1.ListLocalVolumesResponse;
+import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.compose.project.Project;
-import io.swarmd.compose.project.Storage;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.Sticky;
@@ -22,6 +22,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Gives the local volumes and data folders of a stack their homes (orchestration sheet, 24.10). */
 final class StackVolumes {
@@ -53,7 +55,7 @@ final class StackVolumes {
 
   private void check() {
     List<String> names = wanted.values().stream().map(spec -> withNames(spec, true)).flatMap(spec -> mounts(spec).stream()
-            .filter(mount -> mount.getType() == Mount.Type.VOLUME || isInProject(mount))
+            .filter(mount -> mount.getType() == Mount.Type.VOLUME || isInProject(mount) && !isSettingsFromBefore(mount))
             .flatMap(mount -> VolumeNames.mounted(mount, spec).stream()))
         .filter(VolumeNames::isValid).distinct().toList();
     Optional<ListLocalVolumesResponse> answer = names.isEmpty() ? Optional.of(ListLocalVolumesResponse.getDefaultInstance())
@@ -84,6 +86,47 @@ final class StackVolumes {
     }
     in.warn(plan.warnings());
     groups = plan.groups();
+    if (groups.stream().anyMatch(group -> !group.fresh().isEmpty())) {
+      checkLeftBehind(names);
+    }
+  }
+
+  /** A volume may have got another name, or the project another folder. Its tasks would then begin empty. */
+  private void checkLeftBehind(List<String> mounted) {
+    for (LocalVolume old : LocalVolumes.stored(in)) {
+      String name = old.getName();
+      if (old.getNodeId().isEmpty() || mounted.contains(name)
+          || !name.startsWith(project.name() + "_") && !name.startsWith(project.name() + ":")) {
+        continue;
+      }
+      String what = VolumeNames.describe(name) + " on " + old.getNodeName();
+      successors(name).filter(VolumeNames::isFolder).filter(next -> VolumeNames.isFolder(name) && groups.stream()
+          .anyMatch(group -> group.fresh().contains(next) && !group.nodeId().equals(old.getNodeId()))).findFirst()
+          .ifPresent(next -> {
+            throw new CommandException("the stack has its data in " + what + ", and would get " + VolumeNames.describe(next)
+                + " of another node: deploy from there, or copy the files and run \"swarmctl volume home " + next + " NODE\""
+                + "\nNothing was changed.");
+          });
+      if (old.getUsersList().stream().allMatch(user -> stored.containsKey(user.getServiceName()))
+          && wanted.values().stream().noneMatch(spec -> VolumeNames.of(spec).contains(name))) {
+        in.warn(List.of("the stack no longer mounts " + what + ", whose data stays there: \"swarmctl volume forget " + name
+            + "\" ends this warning"));
+      }
+    }
+  }
+
+  /** What services will mount in the places where they have this now. */
+  private Stream<String> successors(String name) {
+    return wanted.values().stream().flatMap(spec -> mounts(spec).stream().filter(mount -> storedMount(spec, mount.getTarget())
+        .filter(old -> VolumeNames.mounted(old, spec).contains(name)).isPresent())
+        .flatMap(mount -> VolumeNames.mounted(mount, spec).stream()));
+  }
+
+  /** Whether running services read the folder from their nodes, and none writes to it. Its cure is to send it, not a home. */
+  private boolean isSettingsFromBefore(Mount folder) {
+    Predicate<Mount> same = mount -> mount.getSource().equals(folder.getSource());
+    return wanted.values().stream().flatMap(spec -> mounts(spec).stream()).filter(same).allMatch(Mount::getReadonly)
+        && stored.values().stream().flatMap(service -> mounts(service.getSpec()).stream()).anyMatch(same);
   }
 
   private static List<Mount> mounts(ServiceSpec spec) {
@@ -91,7 +134,9 @@ final class StackVolumes {
   }
 
   private boolean isInProject(Mount mount) {
-    return mount.getType() == Mount.Type.BIND && Path.of(mount.getSource()).startsWith(project.directory());
+    // All paths are below the root folder, and those are meant to be the nodes'.
+    return mount.getType() == Mount.Type.BIND && project.directory().getNameCount() > 0
+        && Path.of(mount.getSource()).startsWith(project.directory());
   }
 
   /**
@@ -130,16 +175,11 @@ final class StackVolumes {
 
   /** Paths next to the Compose file exist on this machine only. Where they get no home, the tasks may run on others. */
   private void warnOfFolders(ServiceSpec spec, boolean homes) {
-    String key = spec.getAnnotations().getName().substring(project.name().length() + 1);
-    List<Storage.Mount> written = project.services().get(key).storage().volumes();
-    for (int at = 0; at < written.size(); at++) {
-      String target = written.get(at).target();
-      String position = Integer.toString(at);
-      mounts(spec).stream().filter(mount -> mount.getTarget().equals(target) && isInProject(mount)
-              && !(homes && VolumeNames.followsHome(mount, spec))).findFirst()
-          .ifPresent(mount -> in.err().println("Warning: " + project.problem("mounts " + mount.getSource()
-              + " of the node that runs the task: copy it to all nodes, or add a constraint", "services", key, "volumes",
-              position)));
+    for (Mount mount : mounts(spec)) {
+      if (isInProject(mount) && !mount.getReadonly() && !(homes && VolumeNames.followsHome(mount, spec))) {
+        in.warn(List.of(spec.getAnnotations().getName() + " mounts " + mount.getSource()
+            + " of the node that runs the task: each node has its own data there"));
+      }
     }
   }
 
