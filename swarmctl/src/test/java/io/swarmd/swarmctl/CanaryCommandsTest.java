@@ -2,6 +2,7 @@ package io.swarmd.swarmctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
@@ -11,6 +12,7 @@ import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.ListUsageRequest;
 import io.swarmd.api.v1.ListUsageResponse;
 import io.swarmd.api.v1.UsageGrpc;
+import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,6 +78,21 @@ class CanaryCommandsTest {
         "--canary-for", "5m", "--canary-on-failure", "pause");
     assertThat(labels()).isEqualTo(Map.of("swarmd.update", "blue-green", "swarmd.keep-old", "1m", "swarmd.canary.for", "5m",
         "swarmd.canary.on-failure", "pause"));
+  }
+
+  @Test
+  void aCanaryThatFailsAfterTwoSecondsFailsTheWaiting() {
+    Instant fails = line.now.plusSeconds(2);
+    line.control.absence = () -> {
+      if (line.now.equals(fails)) {
+        web.clearRollout().getUpdateStatusBuilder().setState(UpdateState.ROLLBACK_COMPLETED).setMessage("a canary failed");
+        store();
+      }
+      return Status.OK;
+    };
+
+    assertThat(line.run("service", "update", "web", "--image", "web:7", "--wait")).isEqualTo(255);
+    assertThat(line.err).contains("its update failed: a canary failed").doesNotContain("To promote");
   }
 
   @Test

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.swarmctl.connection.DockerContext;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +30,7 @@ class StackImagesTest {
       #!/bin/sh
       cd "$(dirname "$0")"
       echo "$@" >> calls
+      echo "$DOCKER_CONTEXT $DOCKER_HOST $DOCKER_TLS_VERIFY" >> engines
       case "$1 $2" in
         'version --format') [ ! -e engine-is-off ] && echo 28.2 ;;
         'build --tag')
@@ -152,6 +155,30 @@ class StackImagesTest {
     Files.writeString(folder.resolve("source"), "two");
     assertThat(image(deploy(file("build: .")))).matches("shop-web:[0-9a-f]{12}").isNotEqualTo(image(first));
     assertThat(questions).isEmpty();
+  }
+
+  @Test
+  void anImageIsBuiltWhereTheStackGoes() throws IOException {
+    installDocker();
+    line.environment.put("DOCKER_CONFIG", folder.toString());
+    DockerContext.named("prod", line.environment::get).save("tcp://manager.test:2376", "ann", Map.of());
+
+    deploy(file("build: ."), "--context", "prod");
+    assertThat(Files.readAllLines(folder.resolve("engines"))).containsOnly("prod  ");
+    Files.delete(folder.resolve("engines"));
+    deploy(file("build: ."), "-H", "manager.test");
+    assertThat(Files.readAllLines(folder.resolve("engines"))).containsOnly(" tcp://manager.test:2376 1");
+  }
+
+  @Test
+  void aDryRunBuildsNothing() throws IOException {
+    installDocker();
+    deploy(file("build: ."));
+    Files.delete(folder.resolve("calls"));
+
+    assertThat(line.shows("stack", "deploy", "-c", file("build: ."), "--dry-run", "shop"))
+        .contains("Would build the image of service shop_web, and replace its tasks if the image changes\n");
+    assertThat(Files.readAllLines(folder.resolve("calls"))).allMatch(call -> call.startsWith("version"));
   }
 
   @Test

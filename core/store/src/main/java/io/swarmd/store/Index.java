@@ -18,6 +18,7 @@ import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeAttachment;
 import io.swarmd.api.VolumePublishStatus;
 import io.swarmd.api.VolumeSecret;
+import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.startorder.StartOrder;
@@ -85,6 +86,9 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   /** Keys are made by {@link #kindKey}. */
   public static final Index<Resource> RESOURCE_BY_KIND = new Index<>(Table.RESOURCE, "kind",
       r -> unlessEmpty(kindKey(r.getKind())));
+  /** The histories of services, by the secrets and configs of their former versions. */
+  public static final Index<Resource> HISTORY_BY_DEPENDENCY =
+      new Index<>(Table.RESOURCE, "dependency", ServiceHistory::dependencies);
 
   /** The one key of {@link #NODE_BY_ROLE}. */
   public static final String MANAGERS = "managers";
@@ -96,7 +100,7 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   public static final List<Index<?>> ALL = List.of(TASK_BY_SERVICE, TASK_BY_NODE, TASK_BY_SLOT, TASK_BY_NETWORK,
       TASK_BY_SECRET, TASK_BY_CONFIG, TASK_BY_VOLUME, SERVICE_BY_NETWORK, SERVICE_BY_SECRET, SERVICE_BY_CONFIG,
       SERVICE_BY_DEPENDENCY, SERVICE_BY_START_ORDER, RESOURCE_BY_KIND, VOLUME_BY_NODE, VOLUME_BY_SECRET, FORMER_SECRET,
-      FORMER_CONFIG, SECRET_BY_REGISTRY, SERVICE_BY_PORT, NODE_BY_ROLE);
+      FORMER_CONFIG, SECRET_BY_REGISTRY, SERVICE_BY_PORT, NODE_BY_ROLE, HISTORY_BY_DEPENDENCY);
 
   /**
    * The key of a slot in {@link #TASK_BY_SLOT}: service and node, or service and slot number for slots that are not tied to a

@@ -17,6 +17,7 @@ import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceRequest.Rollback;
 import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.v1.AdviseOnServiceRequest;
+import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.model.constraint.UnknownLabels;
 import io.swarmd.model.release.Need;
 import io.swarmd.model.service.AdviceRule;
@@ -325,16 +326,28 @@ public final class ServiceCommands {
         LeaderRelease.check(in, Need.ROLLBACK_TO_VERSION);
       }
       UpdateServiceRequest.Builder request = request(in, stored, stored.getSpec());
-      finish(in, in.given(TO.name()) ? request.setRollbackTo(in.number(TO.name())) : request.setRollback(Rollback.PREVIOUS));
+      if (!in.given(TO.name())) {
+        finish(in, request.setRollback(Rollback.PREVIOUS));
+        return;
+      }
+      List<ServiceVersion> versions = VersionCommands.versions(in, stored);
+      Service changed = change(in, request.setRollbackTo(in.number(TO.name())));
+      versions.stream().filter(version -> version.getNumber() == in.number(TO.name()))
+          .forEach(version -> VersionCommands.warnOfNewerData(in, version.getSpec(), changed.getSpec()));
+      Progress.follow(in, changed);
     }
 
     private static void finish(Invocation in, UpdateServiceRequest.Builder request) {
+      Progress.follow(in, change(in, request));
+    }
+
+    private static Service change(Invocation in, UpdateServiceRequest.Builder request) {
       UpdateServiceResponse answer = send(in, request.setCheckCluster(true));
       Service changed = answer.getService();
       in.out().println(changed.getId());
       UnknownLabelWarnings.print(in, changed.getSpec());
       in.warn(answer.hasAdvice() ? answer.getAdvice().getWarningsList() : ManagerWarnings.ofOlderLeader(in, changed));
-      Progress.follow(in, changed);
+      return changed;
     }
 
     private static void scale(Invocation in) {

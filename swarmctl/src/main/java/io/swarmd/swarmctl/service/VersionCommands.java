@@ -1,13 +1,19 @@
 package io.swarmd.swarmctl.service;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.Values;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.swarmd.api.ConfigReference;
+import io.swarmd.api.ContainerSpec;
+import io.swarmd.api.GetConfigRequest;
 import io.swarmd.api.GetResourceRequest;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.ServiceVersion;
+import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.history.ShownVersion;
 import io.swarmd.model.history.SpecDifference;
@@ -22,7 +28,9 @@ import io.swarmd.swarmctl.lookup.Names;
 import io.swarmd.swarmctl.lookup.Objects;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Shows the versions of a service, and how two of them differ. */
 public final class VersionCommands {
@@ -73,7 +81,44 @@ public final class VersionCommands {
     }
     ServiceVersion before = typed.isEmpty() ? versions.get(versions.size() - 2) : find(versions, typed.getFirst());
     ServiceVersion after = typed.size() < 2 ? versions.getLast() : find(versions, typed.getLast());
-    return SpecDifference.between(before.getSpec(), after.getSpec(), new Names(in)::network);
+    return SpecDifference.between(before.getSpec(), after.getSpec(), new Names(in)::network).stream()
+        .flatMap(row -> withData(in, row, before.getSpec(), after.getSpec()).stream()).toList();
+  }
+
+  /** Shows the lines that differ in place of the two ids of a config, if managers have both. */
+  private static List<SpecDifference> withData(Invocation in, SpecDifference row, ServiceSpec before, ServiceSpec after) {
+    Function<ServiceSpec, Optional<ConfigReference>> reference = spec -> spec.getTask().getContainer().getConfigsList().stream()
+        .filter(config -> row.field().equals("config " + config.getConfigName())).findFirst();
+    Optional<ConfigReference> old = reference.apply(before);
+    Optional<ConfigReference> now = reference.apply(after);
+    if (old.isEmpty() || now.isEmpty() || old.get().getConfigId().equals(now.get().getConfigId())) {
+      return List.of(row);
+    }
+    List<SpecDifference> lines;
+    try {
+      lines = ConfigDifference.between(row.field(), data(in, old.get()), data(in, now.get()),
+          PackedFiles.targets(after.getAnnotations()).contains(now.get().getFile().getName()));
+    } catch (StatusRuntimeException goneOrHidden) {
+      return List.of(row);
+    }
+    return lines.isEmpty() || !old.get().getFile().equals(now.get().getFile())
+        ? Stream.concat(Stream.of(row), lines.stream()).toList() : lines;
+  }
+
+  private static ByteString data(Invocation in, ConfigReference config) {
+    return in.control().getConfig(GetConfigRequest.newBuilder().setConfigId(config.getConfigId()).build()).getConfig().getSpec()
+        .getData();
+  }
+
+  /** Warns of the secrets and configs whose data a rollback to this version did not bring back. */
+  static void warnOfNewerData(Invocation in, ServiceSpec version, ServiceSpec reached) {
+    ContainerSpec now = reached.getTask().getContainer();
+    ContainerSpec then = version.getTask().getContainer();
+    in.warn(Stream.concat(
+        then.getSecretsList().stream().filter(secret -> !now.getSecretsList().contains(secret))
+            .map(secret -> "secret " + secret.getSecretName() + " keeps its present data: a rollback brings no older secret back"),
+        then.getConfigsList().stream().filter(config -> !now.getConfigsList().contains(config))
+            .map(config -> "config " + config.getConfigName() + " keeps its present data: that of the version is gone")).toList());
   }
 
   private static ServiceVersion find(List<ServiceVersion> versions, String number) {

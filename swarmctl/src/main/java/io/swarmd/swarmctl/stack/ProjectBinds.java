@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -51,6 +52,7 @@ final class ProjectBinds {
   private final StoredStack stored;
   private final Predicate<Path> mayUseInPlace;
   private final boolean sendsAll;
+  private final Supplier<Optional<String>> noFolders;
   private final List<Problem> problems;
   private final Set<Path> secretFiles;
   private final List<Bind> binds = new ArrayList<>();
@@ -67,9 +69,11 @@ final class ProjectBinds {
   /**
    * @param mayUseInPlace whether tasks can mount a path of this machine: it is a node, and the user has the right
    * @param sendsAll also what services have mounted from their nodes until now
+   * @param noFolders why the cluster cannot take packed folders, if it cannot
    */
   ProjectBinds(Project project, StackSpecs wanted, StoredStack stored, Predicate<Path> mayUseInPlace, boolean sendsAll,
-      List<Problem> problems) {
+      Supplier<Optional<String>> noFolders, List<Problem> problems) {
+    this.noFolders = noFolders;
     this.project = project;
     this.wanted = wanted;
     this.stored = stored;
@@ -138,7 +142,9 @@ final class ProjectBinds {
       if (onNodes.isPresent()) {
         keep(bind, onNodes.get().resolve(written.relativize(bind.source())));
       } else if (Files.isDirectory(written) || Files.notExists(written)) {
-        mountVolume(bind, written, false);
+        if (Files.notExists(written) || !staysForOlderNodes(bind)) {
+          mountVolume(bind, written, false);
+        }
       } else {
         warnIf(!bind.mount().getReadonly(), bind, "sends the file " + shown(written) + " with the stack, so tasks cannot write "
             + "it: add :ro, or mount a volume");
@@ -172,7 +178,18 @@ final class ProjectBinds {
         .setSource(source.toString()));
   }
 
+  /** Then a folder is that of the node, as it was for the releases that the cluster runs. */
+  private boolean staysForOlderNodes(Bind bind) {
+    Optional<String> reason = noFolders.get();
+    reason.ifPresent(why -> warnings.add(problem(bind, "mounts " + bind.source() + " of the node that runs the task, and does "
+        + "not send it: " + why)));
+    return reason.isPresent();
+  }
+
   private void send(Bind bind, boolean mayStay) {
+    if (!SentFile.isPlain(bind.source()) && staysForOlderNodes(bind)) {
+      return;
+    }
     String name = SentName.of(project.name(), relative(bind.source()), false);
     try {
       SentFile file = read(name, bind, bind.source(), false);

@@ -3,6 +3,9 @@ package io.swarmd.swarmctl.stack;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.ConfigSpec;
+import io.swarmd.api.ListNodesRequest;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeRole;
 import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
@@ -12,6 +15,9 @@ import io.swarmd.api.v1.TestDeploymentRequest;
 import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.project.Deploy;
 import io.swarmd.compose.project.Project;
+import io.swarmd.model.placement.NodeRules;
+import io.swarmd.model.release.Need;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.swarmctl.command.CommandException;
@@ -38,6 +44,8 @@ final class StackDeployment {
   private final StackSpecs wanted;
   private final StoredStack stored;
   private final DeployCheck check;
+  /** Null until they are needed. */
+  private List<Node> nodes;
 
   private StackDeployment(Invocation in, Project project) {
     this.in = in;
@@ -117,9 +125,23 @@ final class StackDeployment {
   private ProjectBinds translateBinds(Predicate<Path> mayUseInPlace) {
     Map<Path, Boolean> known = new HashMap<>();
     ProjectBinds binds = new ProjectBinds(project, wanted, stored, path -> known.computeIfAbsent(path, mayUseInPlace::test),
-        in.on(StackCommands.SEND_FILES.name()), problems);
+        in.on(StackCommands.SEND_FILES.name()), this::noFolders, problems);
     binds.translate();
     return binds;
+  }
+
+  /** Says why the cluster cannot take packed folders. Users who see no nodes get the managers' refusal instead. */
+  private Optional<String> noFolders() {
+    if (nodes == null) {
+      try {
+        nodes = in.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList();
+      } catch (StatusRuntimeException hidden) {
+        nodes = List.of();
+      }
+    }
+    return new Need(Release.FOURTH, "that").refusal(nodes.stream().filter(node -> node.getRole() == NodeRole.MANAGER).toList())
+        .or(() -> Optional.of("no node has both swarmd and a Docker Engine")
+            .filter(_ -> !nodes.isEmpty() && nodes.stream().noneMatch(NodeRules::unpacksFolders)));
   }
 
   /** The paths that a member of a team may mount; empty for users who may mount all. */

@@ -1,5 +1,6 @@
 package io.swarmd.agent.docker;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.command.InspectContainerResponse;
@@ -27,9 +28,11 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.engine.NewerOption;
 import io.swarmd.model.expansion.PayloadTemplates;
+import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.task.ShownTask;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -156,7 +159,7 @@ final class DockerController implements TaskController {
       incoming.beforeStart();
       startedHere = true;
       context.plugin().ifPresent(plugin -> plugin.freePorts(wanted.task()));
-      context.files().ifPresent(files -> files.fill(taskId(), wanted.files(), payloads));
+      context.files().ifPresent(this::fill);
       context.preparedFor(wanted).ifPresent(networks -> networks.nameHost(wanted.task(), container.hostname()));
       try {
         startContainer();
@@ -176,6 +179,17 @@ final class DockerController implements TaskController {
       watchHealth(started, waitsForHealth());
     }
     recordStatus(started);
+  }
+
+  private void fill(TaskFiles files) {
+    files.fill(taskId(), wanted.mountedFiles(), PackedFiles.targets(wanted.task().getServiceAnnotations()), payloads);
+    wanted.files().forEach(file -> wanted.volumeFilledBy(file).ifPresent(name -> {
+      JsonNode volume = context.engine().json("/volumes/" + URLEncoder.encode(name, StandardCharsets.UTF_8));
+      if (!volume.path("Driver").asText().equals("local") || volume.path("Options").has("device")) {
+        throw new IllegalArgumentException("volume " + name + " cannot be filled, as it is not on this node's own disk");
+      }
+      files.fillVolume(Path.of(volume.path("Mountpoint").asText()), file, payloads);
+    }));
   }
 
   /** Stops a task if its networks cannot be set up, because others could not reach it. */
@@ -468,7 +482,7 @@ final class DockerController implements TaskController {
 
     private Container create(ImagePull.LocalImage image) {
       List<Mount> files = wanted.files().isEmpty() ? List.of()
-          : context.files().orElseThrow().make(wanted.task().getId(), wanted.files());
+          : context.files().orElseThrow().make(wanted.task().getId(), wanted.mountedFiles());
       try {
         ObjectNode request = wanted.request(files, VolumeMounts.of(wanted.task(), volumes), devices.found());
         devices.applyCdi(request);

@@ -2,9 +2,11 @@ package io.swarmd.agent.docker;
 
 import com.github.dockerjava.api.model.Mount;
 import com.github.dockerjava.api.model.MountType;
+import com.google.protobuf.ByteString;
 import io.swarmd.agent.docker.request.TaskFile;
-import io.swarmd.model.expansion.Payload;
+import io.swarmd.api.v1.PackedFile;
 import io.swarmd.model.expansion.PayloadTemplates;
+import io.swarmd.model.files.PackedFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -15,7 +17,6 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,10 +33,15 @@ final class TaskFiles {
 
   private static final List<Path> PLACES = List.of(Path.of("/run"), Path.of("/dev/shm"));
   private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
-  private static final FileAttribute<Set<PosixFilePermission>> OURS_ALONE =
+  static final FileAttribute<Set<PosixFilePermission>> OURS_ALONE =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
-  private static final FileAttribute<Set<PosixFilePermission>> OURS_TO_WRITE =
+  static final FileAttribute<Set<PosixFilePermission>> OURS_TO_WRITE =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+
+  /** A few bytes of packed data must not fill the node's memory. */
+  private static final long MOST_UNPACKED = 64 << 20;
+  /** Each file takes whole pages of memory. */
+  private static final int PAGE = 4096;
 
   private final Path directory;
 
@@ -82,24 +88,71 @@ final class TaskFiles {
   }
 
   /**
-   * Writes the contents, owners and modes of the files.
+   * Writes the contents, owners and modes of the files. A packed folder takes the place of its empty file; the Engine mounts
+   * what is there when the container starts.
    *
-   * @throws IllegalArgumentException if a secret or config is missing or its template is invalid
+   * @param packed the paths of the files whose data is packed
+   * @throws IllegalArgumentException if a secret or config is missing, or its template or its packed data is invalid
    */
-  synchronized void fill(String taskId, List<TaskFile> files, PayloadTemplates payloads) {
+  synchronized void fill(String taskId, List<TaskFile> files, List<String> packed, PayloadTemplates payloads) {
+    long unpacked = 0;
     for (int number = 0; number < files.size(); number++) {
       TaskFile file = files.get(number);
-      Payload content = switch (file.kind()) {
-        case SECRET -> payloads.secret(file.id());
-        case CONFIG -> payloads.config(file.id());
-      };
+      Path path = directory.resolve(taskId).resolve(Integer.toString(number));
       try {
-        write(directory.resolve(taskId).resolve(Integer.toString(number)), file, content.data().toByteArray());
+        if (packed.contains(file.path())) {
+          PackedFile content = unpack(file, payloads);
+          unpacked += memory(content);
+          if (unpacked > MOST_UNPACKED) {
+            throw new IllegalArgumentException("the folders of the task take more than " + (MOST_UNPACKED >> 20) + " MiB");
+          }
+          Unpacking.write(content, path);
+        } else {
+          write(path, file, data(file, payloads).toByteArray());
+        }
       } catch (IOException failure) {
         throw new UncheckedIOException("the file " + file.path() + " cannot be given to the task: "
             + failure.getMessage(), failure);
       }
     }
+  }
+
+  /**
+   * Copies a packed folder into a volume that is empty and was never filled. Tasks that share the volume take turns.
+   *
+   * @param data the folder in which the Engine keeps the volume's files
+   */
+  synchronized void fillVolume(Path data, TaskFile file, PayloadTemplates payloads) {
+    PackedFile folder = unpack(file, payloads);
+    if (!folder.hasFolder()) {
+      throw new IllegalArgumentException("the volume at " + file.path() + " cannot be filled with a single file");
+    }
+    try {
+      Unpacking.fillVolume(folder, data);
+    } catch (IOException failure) {
+      throw new UncheckedIOException("the volume at " + file.path() + " cannot be filled: " + failure, failure);
+    }
+  }
+
+  private static ByteString data(TaskFile file, PayloadTemplates payloads) {
+    return switch (file.kind()) {
+      case SECRET -> payloads.secret(file.id()).data();
+      case CONFIG -> payloads.config(file.id()).data();
+    };
+  }
+
+  private static PackedFile unpack(TaskFile file, PayloadTemplates payloads) {
+    ByteString data = data(file, payloads);
+    try {
+      return PackedFiles.unpack(data);
+    } catch (IllegalArgumentException wrong) {
+      throw new IllegalArgumentException(
+          "label " + PackedFiles.LABEL + " names " + file.path() + ", but " + wrong.getMessage(), wrong);
+    }
+  }
+
+  private static long memory(PackedFile file) {
+    return PAGE + file.getContent().size() + file.getFolder().getFilesList().stream().mapToLong(TaskFiles::memory).sum();
   }
 
   /** Writes a file that everybody in the task's container may read, and returns its path. */
@@ -150,7 +203,7 @@ final class TaskFiles {
    * Sets an attribute only if it differs: without root, an agent cannot change owners, but its own files already have the right
    * one.
    */
-  private static void setIfOther(Path path, String attribute, int value) throws IOException {
+  static void setIfOther(Path path, String attribute, int value) throws IOException {
     if (!Integer.valueOf(value).equals(Files.getAttribute(path, attribute, LinkOption.NOFOLLOW_LINKS))) {
       Files.setAttribute(path, attribute, value);
     }
@@ -162,10 +215,8 @@ final class TaskFiles {
     if (Files.notExists(own)) {
       return;
     }
-    try (Stream<Path> content = Files.walk(own)) {
-      for (Path path : content.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(path);
-      }
+    try {
+      Unpacking.deleteTree(own);
       deleteIfEmpty();
     } catch (IOException failure) {
       throw new UncheckedIOException("the files of task " + taskId + " cannot be deleted: " + failure.getMessage(),

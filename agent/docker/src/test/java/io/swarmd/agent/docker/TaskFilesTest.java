@@ -75,13 +75,13 @@ class TaskFilesTest {
     assertThat(secret).isEmptyFile();
     assertThat(Files.getPosixFilePermissions(secret.getParent())).hasSize(3);
 
-    files.fill("t1", wanted(), payloads());
+    files.fill("t1", wanted(), List.of(), payloads());
     assertThat(secret).hasContent("geheim");
     assertThat((int) Files.getAttribute(secret, "unix:mode") & 0777).isEqualTo(0400);
     assertThat(Path.of(mounts.get(1).getSource())).hasContent("a=b");
     assertThat(files.make("t1", wanted())).as("a preparation made again changes nothing").isEqualTo(mounts);
     assertThat(secret).hasContent("geheim");
-    files.fill("t1", wanted(), payloads());
+    files.fill("t1", wanted(), List.of(), payloads());
 
     files.delete("t1");
     files.delete("t1");
@@ -99,7 +99,7 @@ class TaskFilesTest {
   @Test
   void aTaskWithoutFilesLeavesNoTrace() {
     assertThat(files.make("t1", List.of())).isEmpty();
-    files.fill("t1", List.of(), payloads());
+    files.fill("t1", List.of(), List.of(), payloads());
     assertThat(files.tasks()).isEmpty();
   }
 
@@ -107,6 +107,6 @@ class TaskFilesTest {
   void aSecretThatIsMissingIsNamed() {
     List<TaskFile> other = List.of(new TaskFile(TaskFile.Kind.SECRET, "s9", "/key", owner, group, 0400));
     files.make("t1", other);
-    assertThatThrownBy(() -> files.fill("t1", other, payloads())).hasMessage("secret s9 not found");
+    assertThatThrownBy(() -> files.fill("t1", other, List.of(), payloads())).hasMessage("secret s9 not found");
   }
 }

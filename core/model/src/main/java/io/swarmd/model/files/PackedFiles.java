@@ -109,11 +109,6 @@ public final class PackedFiles {
     }
   }
 
-  /** The bytes of all contents. */
-  public static long size(PackedFile file) {
-    return file.getContent().size() + file.getFolder().getFilesList().stream().mapToLong(PackedFiles::size).sum();
-  }
-
   /** Writes a relative path as in a URI. Only that form keeps all bytes of a name, whatever the locale of the process is. */
   public static String escaped(Path relative) {
     return Path.of("/").resolve(relative).toUri().getRawPath().replaceAll("^/|/$", "");

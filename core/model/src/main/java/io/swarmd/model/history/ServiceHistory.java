@@ -3,14 +3,18 @@ package io.swarmd.model.history;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.swarmd.api.Annotations;
+import io.swarmd.api.ConfigReference;
 import io.swarmd.api.Extension;
 import io.swarmd.api.Resource;
+import io.swarmd.api.Secret;
+import io.swarmd.api.SecretReference;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.api.v1.ServiceVersions;
+import io.swarmd.model.files.SentName;
 import io.swarmd.model.service.UnversionedLabels;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.visibility.VisibleFields;
@@ -84,6 +88,24 @@ public final class ServiceHistory {
       back.getTaskBuilder().getContainerBuilder().setPullOptions(present.getTask().getContainer().getPullOptions());
     }
     return UnversionedLabels.as(present, back.build());
+  }
+
+  /** The ids of the configs and secrets that former versions refer to; none for another kind of resource. */
+  public static List<String> dependencies(Resource resource) {
+    return !resource.getKind().equals(EXTENSION.getAnnotations().getName()) ? List.of()
+        : read(resource).stream().flatMap(versions -> versions.getFormerList().stream())
+            .map(version -> version.getSpec().getTask().getContainer())
+            .flatMap(container -> Stream.concat(container.getConfigsList().stream().map(ConfigReference::getConfigId),
+                container.getSecretsList().stream().map(SecretReference::getSecretId)))
+            .distinct().toList();
+  }
+
+  /**
+   * Whether a rollback brings the old data of a secret back, as it does for every config. A password that was replaced must not
+   * return, but a mounted file is part of the version.
+   */
+  public static boolean bringsBack(Secret secret) {
+    return SentName.isOf(secret.getSpec().getAnnotations());
   }
 
   /** The part of a spec that makes a version. */

@@ -86,14 +86,18 @@ public enum NodeRules {
           () -> NodeRule.of("swarmd for " + Sticky.LABEL + "=move", "no swarmd that copies volumes", Sticky::copies));
       // Others would mount the packed data as it is.
       case FOLDERS -> when(labels.containsLabels(PackedFiles.LABEL), () -> NodeRule.of("swarmd for mounted folders",
-          "no swarmd with a Docker Engine", node -> NetworkCarrier.of(node) != NetworkCarrier.DOCKER_ENGINE
-              && EngineNeed.isMetBy(node.getDescription())));
+          "no swarmd with a Docker Engine", NodeRules::unpacksFolders));
       // An older release would ignore the label.
       case RELEASE -> KnownLabels.neededByNodes(labels).map(label -> NodeRule.of("a newer swarmd for label " + label.name(),
           "swarmd too old", node -> !label.since().isUnknownTo(node.getDescription())));
       case SETTINGS -> NodeRequirement.of(labels).map(need -> NodeRule.byCause(need.text(),
           "labels of the service not satisfied", node -> need.missingOn(node.getDescription()).orElse("")));
     };
+  }
+
+  /** Whether the node does, once it runs a release that knows the label. */
+  public static boolean unpacksFolders(Node node) {
+    return NetworkCarrier.of(node) != NetworkCarrier.DOCKER_ENGINE && EngineNeed.isMetBy(node.getDescription());
   }
 
   private static Optional<NodeRule> when(boolean asked, Supplier<NodeRule> rule) {

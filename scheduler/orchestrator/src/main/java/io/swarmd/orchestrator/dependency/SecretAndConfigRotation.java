@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Config;
 import io.swarmd.api.ContainerSpec;
+import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
@@ -12,6 +13,7 @@ import io.swarmd.api.Volume;
 import io.swarmd.api.v1.Team;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
@@ -66,8 +68,8 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.SECRET, Table.CONFIG, Table.SERVICE, Table.TASK, Table.VOLUME)
-        .lookingUp(Table.RESOURCE, Table.EXTENSION);
+    return Interest.in(Table.SECRET, Table.CONFIG, Table.SERVICE, Table.TASK, Table.VOLUME, Table.RESOURCE)
+        .lookingUp(Table.EXTENSION);
   }
 
   @Override
@@ -75,6 +77,7 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
     return switch (change.object()) {
       case Service _ -> !(change instanceof Change.Created<?>);
       case Task task -> change instanceof Change.Deleted<?> || TaskStates.terminal(task);
+      case Resource resource -> resource.getKind().equals(ServiceHistory.EXTENSION.getAnnotations().getName());
       default -> true;
     };
   }
@@ -105,6 +108,7 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
       case Secret secret when secret.getFormer() && !gone -> take(Kind.SECRET, secret, now);
       case Config config when config.getFormer() && !gone -> take(Kind.CONFIG, config, now);
       case Service service -> before(change, service).map(Index.SERVICE_BY_DEPENDENCY.keys()).ifPresent(this::lookAtUnused);
+      case Resource history -> before(change, history).map(Index.HISTORY_BY_DEPENDENCY.keys()).ifPresent(this::lookAtUnused);
       case Volume volume -> before(change, volume).map(Index.VOLUME_BY_SECRET.keys()).ifPresent(this::lookAtUnused);
       case Task task when gone || TaskStates.terminal(task) -> {
         Instant later = now.plus(REPLACEMENT);
@@ -146,7 +150,7 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
         }
       });
       case Key.Delete(String id) -> kind.former(id, view)
-          .filter(former -> !kind.isStillToReplace.test(former) && !isNeeded(id, kind, view))
+          .filter(former -> !kind.isStillToReplace.test(former) && !isNeeded(id, kind, view) && !isOfVersion(id, former, view))
           .ifPresent(former -> write(key, Unit.of(id, new Unit.Delete<>(kind.table, id, kind.table.version(former)))));
     }
   }
@@ -173,6 +177,11 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
   private static boolean isNeeded(String id, Kind<?> kind, StoreView view) {
     return !view.find(Index.SERVICE_BY_DEPENDENCY, id).isEmpty() || !view.find(Index.VOLUME_BY_SECRET, id).isEmpty()
         || view.find(kind.tasks, id).stream().anyMatch(task -> !TaskStates.terminal(task));
+  }
+
+  private static boolean isOfVersion(String id, Message former, StoreView view) {
+    return (!(former instanceof Secret secret) || ServiceHistory.bringsBack(secret))
+        && !view.find(Index.HISTORY_BY_DEPENDENCY, id).isEmpty();
   }
 
   /** What differs between secrets and configs. */

@@ -7,6 +7,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.rollout.TaskRole;
+import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.startorder.StartOrder.Condition;
@@ -44,8 +45,16 @@ public final class Readiness {
     if (service.isEmpty()) {
       return dependency.required() ? Optional.of(name + ": there is no such service yet") : Optional.empty();
     }
-    return dependency.condition() == Condition.SERVICE_STARTED ? Optional.empty()
-        : new State(service.get(), view).lacks(dependency, name);
+    State state = new State(service.get(), view);
+    return dependency.condition() == Condition.SERVICE_STARTED ? state.lacksStart(dependency, name)
+        : state.lacks(dependency, name);
+  }
+
+  private static boolean hasStarted(Task task) {
+    return switch (task.getStatus().getState()) {
+      case STARTING, RUNNING, COMPLETE, FAILED -> true;
+      default -> false;
+    };
   }
 
   /** The tasks that decide whether a dependency is ready. */
@@ -65,6 +74,15 @@ public final class Readiness {
       this.tasks = view.find(Index.TASK_BY_SERVICE, service.getId()).stream().filter(task -> mode.job()
           ? task.getJobIteration().equals(service.getJobStatus().getJobIteration())
           : !drift.dirty(task) && TaskRole.of(service, task).getsTraffic()).toList();
+    }
+
+    /** One task is enough, whatever became of it. A service that rests on purpose is not waited for. */
+    Optional<String> lacksStart(Dependency dependency, String name) {
+      boolean started = EffectiveService.isStopped(service.getSpec()) || EffectiveService.isScheduled(service) || atOnce() == 0
+          || tasks.stream().anyMatch(Readiness::hasStarted);
+      Optional<String> failure = started ? Optional.empty() : failure();
+      return started || !dependency.required() && failure.isPresent() ? Optional.empty()
+          : Optional.of(name + ": no task has started" + failure.map(reason -> ", the last one failed: " + reason).orElse(""));
     }
 
     Optional<String> lacks(Dependency dependency, String name) {

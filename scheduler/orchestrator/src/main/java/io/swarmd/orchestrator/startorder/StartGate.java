@@ -34,6 +34,7 @@ public final class StartGate extends Reconciler<String> {
 
   /** The waiting services, and when their tasks may get the next message. */
   private final Map<String, Instant> waiting = new HashMap<>();
+  private final StackDeploys deploys = new StackDeploys();
 
   @Override
   public String name() {
@@ -48,7 +49,7 @@ public final class StartGate extends Reconciler<String> {
   @Override
   public boolean isWokenBy(Change<?> change, StoreView after) {
     return switch (change.object()) {
-      case Service service -> change.wasOrIs(Service.class, Service::getWaitsForOthers)
+      case Service service -> change.wasOrIs(Service.class, Service::getWaitsForOthers) || StackDeploys.isWrite(change)
           || !dependents(service.getSpec().getAnnotations().getName(), after).isEmpty();
       case Task task -> task.getWaitsForOthers() || !dependents(task.getServiceAnnotations().getName(), after).isEmpty();
       default -> true;
@@ -62,6 +63,7 @@ public final class StartGate extends Reconciler<String> {
   @Override
   protected void restart(StoreView view, Instant now) {
     waiting.clear();
+    deploys.clear();
     view.all(Table.SERVICE).forEach(service -> take(service, now));
   }
 
@@ -70,17 +72,25 @@ public final class StartGate extends Reconciler<String> {
       waiting.putIfAbsent(service.getId(), now);
       enqueue(service.getId());
     } else {
-      waiting.remove(service.getId());
+      forget(service);
     }
+  }
+
+  private void forget(Service service) {
+    waiting.remove(service.getId());
+    deploys.forget(service.getId());
   }
 
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
     if (change.object() instanceof Service service) {
       if (change instanceof Change.Deleted<?>) {
-        waiting.remove(service.getId());
+        forget(service);
       } else {
         take(service, now);
+      }
+      if (StackDeploys.isWrite(change)) {
+        deploys.written(service, dependents(service.getSpec().getAnnotations().getName(), after), now);
       }
     }
     if (waiting.isEmpty()) {
@@ -111,7 +121,10 @@ public final class StartGate extends Reconciler<String> {
     if (service.isEmpty()) {
       return;
     }
-    Optional<String> missing = Readiness.missing(service.get(), view);
+    Optional<StackDeploys.Hold> hold = deploys.hold(service.get(), now);
+    hold.ifPresent(held -> enqueueAt(serviceId, held.until()));
+    Optional<String> missing = Readiness.missing(service.get(), view)
+        .or(() -> hold.map(held -> "waits for " + String.join(", ", held.unwritten()) + ": a deploy may be about to change it"));
     if (missing.isPresent()) {
       explain(serviceId, missing.get(), view, now);
     } else {

@@ -15,11 +15,14 @@ import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeSecret;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.files.SentName;
+import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.service.Stack;
 import io.swarmd.orchestrator.LoopRig;
 import io.swarmd.orchestrator.TestObjects;
 import io.swarmd.store.Table;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -96,6 +99,26 @@ class SecretAndConfigRotationTest {
   }
 
   @Test
+  void configsAndMountedFilesStayWhileAFormerVersionHasThem() {
+    Secret.Builder mounted = secret("m1", SentName.of("shop", "key", false)).toBuilder();
+    mounted.getSpecBuilder().getAnnotationsBuilder().putLabels(Stack.LABEL, "shop");
+    Service plain = TestObjects.replicated("web", 1);
+    Service first = using(using(plain, "shop", "c1", "s1"), "shop", "c1", "m1");
+    rig.given(config("c1", "conf", "shop"), secret("s1", "key"), mounted.build(), plain, ServiceHistory.EXTENSION,
+        ServiceHistory.changed(first, plain, Optional.empty(), Instant.EPOCH).orElseThrow()).start().settle();
+    changeConfig("c1", "c2");
+    changeSecret("s1", "s2");
+    changeSecret("m1", "m2");
+    rig.pass(Duration.ofMinutes(1));
+    assertThat(isStored("c1")).isTrue();
+    assertThat(rig.view().all(Table.SECRET)).extracting(Secret::getId).containsExactlyInAnyOrder("s2", "m1", "m2");
+
+    rig.write(tx -> tx.delete(Table.RESOURCE, "web")).pass(Duration.ofSeconds(1));
+    assertThat(isStored("c1")).isFalse();
+    assertThat(rig.view().get(Table.SECRET, "m1")).isEmpty();
+  }
+
+  @Test
   void teamsGetNewDataOnlyOfWhatTheyMayUse() {
     AccessPolicy.Builder policy = AccessPolicy.newBuilder();
     policy.addTeamsBuilder().setName("shop").addStacks("shop").getAllowBuilder().addSecrets("key");
@@ -139,7 +162,8 @@ class SecretAndConfigRotationTest {
     rig.pass(Duration.ofSeconds(2));
     assertThat(configOf("web")).isEqualTo("c3");
     assertThat(isStored("c2")).as("for a rollback").isTrue();
-    assertThat(isStored("c1")).as("for its task").isTrue();
+    rig.write(tx -> tx.delete(Table.RESOURCE, "web")).settle();
+    assertThat(isStored("c1")).as("for its task, also without a history").isTrue();
 
     rig.report("t", TaskState.SHUTDOWN).settle();
     assertThat(isStored("c1")).as("for its replacement").isTrue();

@@ -11,11 +11,13 @@ import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.model.service.Stack;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.orchestrator.LoopRig;
 import io.swarmd.orchestrator.TestObjects;
 import io.swarmd.store.Table;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -73,7 +75,7 @@ class StartGateTest {
   void itWaitsForServicesThatDoNotExistYet() {
     given("db,cache:service_healthy");
     assertThat(says()).isEqualTo("waits for db: there is no such service yet; cache: there is no such service yet");
-    rig.create(named(replicated("db", 1))).pass(Duration.ofSeconds(1));
+    rig.create(named(replicated("db", 0))).pass(Duration.ofSeconds(1));
     assertThat(says()).isEqualTo("waits for cache: there is no such service yet");
     rig.create(named(replicated("cache", 0))).pass(Duration.ofSeconds(1));
     assertThat(mayStart()).isTrue();
@@ -172,6 +174,75 @@ class StartGateTest {
     rig.pass(Duration.ofSeconds(2));
     assertThat(rig.unitsSeen()).isEqualTo(400);
     assertThat(rig.task("t7").getStatus().getErr()).isEqualTo("waits for db: 49 of 50 healthy");
+  }
+
+  @Test
+  void startedMeansThatATaskOfItsPresentVersionHasStarted() {
+    Service db = named(replicated("db", 2));
+    Service next = TestObjects.withImage(db, "image:2");
+    given("db", next, running(db, "old", 1, "n"), task(next, "new", 1, "n", TaskState.RUNNING, TaskState.PREPARING));
+    assertThat(says()).isEqualTo("waits for db: no task has started");
+
+    rig.report("new", TaskState.STARTING).pass(Duration.ofMillis(200));
+    assertThat(mayStart()).isTrue();
+  }
+
+  /** A stack in which web waits for a migration that has completed. */
+  private void givenAStack() {
+    Service.Builder migrate = TestObjects.replicatedJob("migrate", 1, 1).toBuilder();
+    migrate.getSpecBuilder().getAnnotationsBuilder().setName("shop_migrate").putLabels(Stack.LABEL, "shop");
+    Service.Builder web = waiting("migrate:service_completed_successfully").toBuilder().setWaitsForOthers(false);
+    web.getSpecBuilder().getAnnotationsBuilder().setName("shop_web").putLabels(Stack.LABEL, "shop");
+    Service.Builder other = replicated("other", 0).toBuilder();
+    other.getSpecBuilder().getAnnotationsBuilder().setName("shop_other").putLabels(Stack.LABEL, "shop");
+    rig.given(migrate.build(), web.build(), other.build(), node("n"),
+        task(migrate.build(), "m1", 0, "n", TaskState.COMPLETE, TaskState.COMPLETE)).start().settle();
+  }
+
+  /** Writes a service as an update by a client does. */
+  private LoopRig deploy(String id) {
+    return rig.update(Table.SERVICE, id, service -> {
+      Service.Builder written = service.toBuilder().setWaitsForOthers(id.equals("web"));
+      written.getSpecVersionBuilder().setIndex(service.getSpecVersion().getIndex() + 1);
+      if (written.hasJobStatus()) {
+        written.getJobStatusBuilder().getJobIterationBuilder().setIndex(service.getJobStatus().getJobIteration().getIndex() + 1);
+      }
+      return written.build();
+    });
+  }
+
+  private void migrated(String taskId) {
+    rig.create(task(rig.service("migrate"), taskId, 0, "n", TaskState.COMPLETE, TaskState.COMPLETE)).pass(Duration.ofMillis(200));
+  }
+
+  @Test
+  void aServiceThatADeployWritesFirstWaitsForTheNewRunOfItsMigration() {
+    givenAStack();
+    for (String run : List.of("m2", "m3")) {
+      deploy("web").pass(Duration.ofSeconds(4));
+      deploy("other").pass(Duration.ofSeconds(4));
+      assertThat(mayStart()).isFalse();
+      deploy("migrate").pass(Duration.ofMillis(200));
+      assertThat(mayStart()).isFalse();
+      migrated(run);
+      assertThat(mayStart()).isTrue();
+    }
+  }
+
+  @Test
+  void aDeployInTheRightOrderIsNotHeldUp() {
+    givenAStack();
+    deploy("migrate");
+    deploy("web");
+    migrated("m2");
+    assertThat(mayStart()).isTrue();
+  }
+
+  @Test
+  void anUpdateOfOneServiceStartsWhenNoDeployFollows() {
+    givenAStack();
+    deploy("web").pass(StackDeploys.QUIET.plusMillis(200));
+    assertThat(mayStart()).isTrue();
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.swarmd.api.CreateSecretRequest;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.CreateVolumeRequest;
 import io.swarmd.api.NetworkAttachmentConfig;
+import io.swarmd.api.RemoveServiceRequest;
 import io.swarmd.api.SecretReference;
 import io.swarmd.api.SecretSpec;
 import io.swarmd.api.Service;
@@ -30,6 +31,7 @@ import io.swarmd.controlapi.dependency.Secrets;
 import io.swarmd.controlapi.network.Networks;
 import io.swarmd.controlapi.service.ServiceCreation;
 import io.swarmd.controlapi.service.ServiceUpdate;
+import io.swarmd.controlapi.service.Services;
 import io.swarmd.controlapi.volume.ClusterVolumes;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
@@ -64,6 +66,7 @@ final class DryRunDeployment {
   }
 
   private TestDeploymentResponse deploy(TestDeploymentRequest request) {
+    request.getRemovedServicesList().forEach(this::remove);
     request.getNetworksList().forEach(spec -> createOnce(Table.NETWORK, spec.getAnnotations().getName(),
         () -> run.write(new Networks(environment).create(CreateNetworkRequest.newBuilder().setSpec(spec).build()))));
     request.getSecretsList().forEach(this::put);
@@ -71,7 +74,12 @@ final class DryRunDeployment {
     request.getVolumesList().forEach(spec -> createOnce(Table.VOLUME, spec.getAnnotations().getName(),
         () -> run.write(new ClusterVolumes(environment).create(CreateVolumeRequest.newBuilder().setSpec(spec).build()))));
     request.getServicesList().forEach(this::put);
-    return answer.build();
+    return answer.setFreesPorts(true).build();
+  }
+
+  private void remove(String name) {
+    named(Table.SERVICE, name).ifPresent(stored -> attempt(Table.SERVICE, name, Action.REMOVE,
+        () -> run.write(new Services().remove(RemoveServiceRequest.newBuilder().setServiceId(stored.getId()).build()))));
   }
 
   /** A deploy never changes networks and volumes that are there. */
@@ -84,8 +92,12 @@ final class DryRunDeployment {
     Secrets secrets = new Secrets(environment);
     String name = spec.getAnnotations().getName();
     named(Table.SECRET, name).ifPresentOrElse(
-        stored -> attempt(Table.SECRET, name, Action.UPDATE, () -> run.write(secrets.update(UpdateSecretRequest.newBuilder()
-            .setSecretId(stored.getId()).setSecretVersion(stored.getMeta().getVersion()).setSpec(spec).build()))),
+        stored -> attempt(Table.SECRET, name, Action.UPDATE, () -> {
+          run.write(secrets.update(UpdateSecretRequest.newBuilder().setSecretId(stored.getId())
+              .setSecretVersion(stored.getMeta().getVersion()).setSpec(spec).build()));
+          answer.getObjectsBuilderList().getLast()
+              .setSameData(named(Table.SECRET, name).filter(now -> now.getId().equals(stored.getId())).isPresent());
+        }),
         () -> attempt(Table.SECRET, name, Action.CREATE,
             () -> run.write(secrets.create(CreateSecretRequest.newBuilder().setSpec(spec).build()))));
   }
@@ -111,6 +123,7 @@ final class DryRunDeployment {
       if (stored.isPresent()) {
         run.write(new ServiceUpdate(environment).update(UpdateServiceRequest.newBuilder().setServiceId(stored.get().getId())
             .setServiceVersion(stored.get().getMeta().getVersion()).setSpec(spec).build()).apply(run.view()));
+        run.freePorts(stored.get().getId());
       } else {
         run.write(new ServiceCreation(environment).create(CreateServiceRequest.newBuilder().setSpec(spec).build())
             .apply(run.view()));

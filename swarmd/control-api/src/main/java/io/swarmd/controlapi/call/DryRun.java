@@ -4,6 +4,7 @@ import io.swarmd.api.v1.User;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
 import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.access.VisibleObjects;
 import io.swarmd.store.state.StateTransaction;
@@ -29,6 +30,14 @@ public final class DryRun {
   /** What the user would see after the writes so far. */
   public StoreView view() {
     return VisibleObjects.of(state, rights);
+  }
+
+  /** Frees the ports that a service no longer asks for, as the allocator would before the next call. */
+  public void freePorts(String serviceId) {
+    StateTransaction tx = new StateTransaction(state, environment.now());
+    tx.get(Table.SERVICE, serviceId).filter(service -> !service.getEndpoint().getSpec().equals(service.getSpec().getEndpoint()))
+        .ifPresent(service -> tx.update(Table.SERVICE, service.toBuilder().clearEndpoint().build()));
+    state = tx.result();
   }
 
   /** Throws what the real call would; the copy then stays as it was. */

@@ -84,10 +84,11 @@ public final class Configs {
       Config.Builder changed = stored.toBuilder();
       changed.getMetaBuilder().setVersion(request.getConfigVersion());
       if (!asked.getData().isEmpty() && !sameContent(asked, stored.getSpec())) {
+        DependencyRules.checkSameStack(Table.CONFIG, stored.getSpec().getAnnotations(), asked.getAnnotations());
         return UpdateConfigResponse.newBuilder().setConfig(VERSIONS.replace(tx, changed.build(), next)).build();
       }
-      changed.getSpecBuilder().getAnnotationsBuilder().clearLabels()
-          .putAllLabels(asked.getAnnotations().getLabelsMap());
+      changed.getSpecBuilder().getAnnotationsBuilder().clearLabels().putAllLabels(
+          DependencyRules.labels(stored.getSpec().getAnnotations(), asked.getAnnotations(), !asked.getData().isEmpty()));
       return UpdateConfigResponse.newBuilder().setConfig(tx.update(Table.CONFIG, changed.build())).build();
     };
   }

@@ -111,6 +111,7 @@ public final class Secrets {
       changed.getMetaBuilder().setVersion(request.getSecretVersion());
       checkLogin(asked.getData().isEmpty() ? asked.toBuilder().setData(stored.getSpec().getData()).build() : asked);
       if (!asked.getData().isEmpty() && !sameContent(asked, stored.getSpec())) {
+        DependencyRules.checkSameStack(Table.SECRET, stored.getSpec().getAnnotations(), asked.getAnnotations());
         if (asked.hasDriver()) {
           refuseDriver(asked.getDriver().getName());
         }
@@ -118,8 +119,8 @@ public final class Secrets {
             .setSecret(withoutData(VERSIONS.replace(tx, changed.build(), next.toBuilder().setInternal(stored.getInternal()).build())))
             .build();
       }
-      changed.getSpecBuilder().getAnnotationsBuilder().clearLabels()
-          .putAllLabels(asked.getAnnotations().getLabelsMap());
+      changed.getSpecBuilder().getAnnotationsBuilder().clearLabels().putAllLabels(
+          DependencyRules.labels(stored.getSpec().getAnnotations(), asked.getAnnotations(), !asked.getData().isEmpty()));
       return UpdateSecretResponse.newBuilder()
           .setSecret(withoutData(tx.update(Table.SECRET, changed.build()))).build();
     };

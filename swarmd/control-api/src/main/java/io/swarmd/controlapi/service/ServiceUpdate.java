@@ -5,6 +5,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.UpdateStatus;
+import io.swarmd.api.Version;
 import io.swarmd.api.v1.CountSource;
 import io.swarmd.controlapi.call.ObjectNames;
 import io.swarmd.controlapi.call.Refusal;
@@ -57,14 +58,26 @@ public final class ServiceUpdate {
         RequestedReplicas count = stored.hasScaling() || UpgradeGate.isOpen(tx, Release.THIRD)
             ? RequestedReplicas.of(stored, asked, back ? CountSource.COUNT_BY_HAND : request.getCountSource(), environment.now())
             : RequestedReplicas.unscaled(asked);
-        Service changed = count.applyTo(
-            changed(tx, stored, back ? request : request.toBuilder().setSpec(count.spec()).build()).toBuilder()).build();
+        UpdateServiceRequest counted = request.toBuilder().setSpec(back ? spec : count.spec())
+            .setServiceVersion(seenVersion(stored, request.getServiceVersion())).build();
+        Service changed = count.applyTo(changed(tx, stored, counted).toBuilder()).build();
         NetworkUse.checkIngressThere(ingressThere, changed.getSpec());
         Versions.keep(tx, stored, changed, environment.now());
         return UpdateServiceResponse.newBuilder().setService(tx.update(Table.SERVICE, changed))
             .setCountWarning(count.warning()).build();
       };
     };
+  }
+
+  /**
+   * Each run of a schedule writes its service. That is no change by somebody, so any version counts as the present one if it is
+   * later than the last change of the spec.
+   */
+  private static Version seenVersion(Service stored, Version seen) {
+    long lastChange = Math.max(stored.getSpecVersion().getIndex(), stored.getPreviousSpecVersion().getIndex());
+    Version present = stored.getMeta().getVersion();
+    return EffectiveService.isScheduled(stored) && seen.getIndex() > lastChange && seen.getIndex() < present.getIndex()
+        ? present : seen;
   }
 
   private Service changed(Transaction tx, Service stored, UpdateServiceRequest request) {
@@ -102,7 +115,8 @@ public final class ServiceUpdate {
     }
     return stored.toBuilder()
         .setSpec(SpecChange.back(stored))
-        .setSpecVersion(stored.getPreviousSpecVersion())
+        // The runs of a schedule have their own version. So this one can tell when the spec changed.
+        .setSpecVersion(EffectiveService.isScheduled(stored) ? stored.getMeta().getVersion() : stored.getPreviousSpecVersion())
         .setPreviousSpec(stored.getSpec())
         .setPreviousSpecVersion(stored.getSpecVersion())
         .setUpdateStatus(rollback("manually requested rollback"));

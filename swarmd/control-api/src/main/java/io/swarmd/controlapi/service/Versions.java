@@ -72,19 +72,20 @@ final class Versions {
   }
 
   /**
-   * Takes secrets and configs by their names, as their ids may be gone or about to go. Only what the service still refers to
-   * stays with the data it had, unless users have deleted it.
+   * Configs and mounted files keep the data they had, unless that is gone. Other secrets are taken by their names, except those
+   * that the service still refers to.
    */
   private static void renew(ContainerSpec.Builder container, Service service, StoreView view) {
     List<String> held = Index.SERVICE_BY_DEPENDENCY.keys().apply(service);
     for (SecretReference.Builder secret : container.getSecretsBuilderList()) {
-      if (!held.contains(secret.getSecretId()) || view.get(Table.SECRET, secret.getSecretId()).isEmpty()) {
+      if (view.get(Table.SECRET, secret.getSecretId())
+          .filter(old -> held.contains(old.getId()) || ServiceHistory.bringsBack(old)).isEmpty()) {
         view.byName(Table.SECRET, secret.getSecretName()).forEach(now -> secret.setSecretId(now.getId()));
       }
     }
     for (ConfigReference.Builder config : container.getConfigsBuilderList()) {
       String former = config.getConfigId();
-      if (!held.contains(former) || view.get(Table.CONFIG, former).isEmpty()) {
+      if (view.get(Table.CONFIG, former).isEmpty()) {
         view.byName(Table.CONFIG, config.getConfigName()).forEach(now -> config.setConfigId(now.getId()));
         if (container.getPrivileges().getCredentialSpec().getConfig().equals(former)) {
           container.getPrivilegesBuilder().getCredentialSpecBuilder().setConfig(config.getConfigId());

@@ -73,6 +73,7 @@ final class ConfigRules {
     return view.all(Table.CONFIG).stream()
         .filter(config -> config.getFormer() && (config.getStillToReplace()
             || view.find(Index.SERVICE_BY_DEPENDENCY, config.getId()).isEmpty()
+            && view.find(Index.HISTORY_BY_DEPENDENCY, config.getId()).isEmpty()
             && view.find(Index.TASK_BY_CONFIG, config.getId()).stream().allMatch(TaskStates::terminal)))
         .findFirst().map(config -> "a former config is left: " + config.getId());
   }

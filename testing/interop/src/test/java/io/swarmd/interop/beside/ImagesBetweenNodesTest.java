@@ -10,6 +10,8 @@ import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Images that were built on one node run on all, without a registry. If {@code OTHER_ENGINE} names a later Engine, it runs on two
@@ -110,6 +113,44 @@ class ImagesBetweenNodesTest {
     awaitBuild("web", builds);
     manager.docker("service", "rollback", "web").orFail();
     awaitBuild("web", builds - 1);
+  }
+
+  /** The files of a stack travel too, so these machines serve for that as well. */
+  @Test
+  void filesBesideAComposeFileReachEveryNodeAndComeBackWithTheirVersion(@TempDir Path folder) throws IOException {
+    Path script = Files.createDirectories(folder.resolve("conf/bin")).resolve("greet");
+    Files.setAttribute(Files.writeString(script, "#!/bin/bash\necho one\n"), "unix:mode", 0755);
+    Files.setAttribute(Files.writeString(folder.resolve("conf/key"), "hush"), "unix:mode", 0600);
+    Files.createSymbolicLink(folder.resolve("conf/greet"), Path.of("bin/greet"));
+    String file = Files.writeString(folder.resolve("compose.yaml"), """
+        services:
+          web:
+            image: %s
+            command: [bash, -c, "/conf/greet > /built; exec sleep 1000"]
+            volumes: ["./conf:/conf:ro"]
+            stop_grace_period: 0s
+            deploy: {mode: global, update_config: {parallelism: 0, monitor: 0s}}
+        """.formatted(PythonImage.NAME)).toString();
+    machines.swarm().swarmctl().run("stack", "deploy", "--resolve-image", "never", "-c", file, "files").orFail();
+    awaitGreeting("one");
+    Engine engine = engines.of(machines.nodes().getLast());
+    assertThat(engine.in(engine.containers("files_web").getFirst(),
+        "python3 -c 'import os; print(oct(os.stat(\"/conf/key\").st_mode))'; echo > /conf/key").text())
+        .contains("0o100600", "Read-only file system");
+
+    Files.writeString(script, "#!/bin/bash\necho two\n");
+    machines.swarm().swarmctl().run("stack", "deploy", "--resolve-image", "never", "-c", file, "files").orFail();
+    awaitGreeting("two");
+    machines.swarm().swarmctl().run("service", "rollback", "--to", "1", "files_web").orFail();
+    awaitGreeting("one");
+    machines.swarm().swarmctl().run("stack", "rm", "files").orFail();
+  }
+
+  private static void awaitGreeting(String word) {
+    await("all say " + word).atMost(Swarm.PATIENCE).untilAsserted(() -> {
+      assertThat(running("files_web")).as(() -> state("files_web")).containsExactly(word);
+      assertThat(machines.swarm().running("files_web")).hasSize(MACHINES);
+    });
   }
 
   /** Volumes take the same way between nodes as images, so these machines serve for both. */

@@ -20,6 +20,7 @@ import io.swarmd.api.NetworkAttachment;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.Task;
 import io.swarmd.model.container.NodeDevices;
+import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.task.ShownTask;
 import io.swarmd.model.task.TaskName;
@@ -91,6 +92,18 @@ public record TaskContainer(
     } catch (IllegalArgumentException unreadable) {
       return List.of(credentials);
     }
+  }
+
+  /** The name of the volume that a packed folder is the first content of; empty for a file that is mounted. */
+  public Optional<String> volumeFilledBy(TaskFile file) {
+    return task.getSpec().getContainer().getMountsList().stream()
+        .filter(mount -> mount.getType() == io.swarmd.api.Mount.Type.VOLUME && mount.getTarget().equals(file.path()))
+        .map(io.swarmd.api.Mount::getSource).filter(source -> !source.isEmpty()).findFirst()
+        .filter(_ -> PackedFiles.targets(task.getServiceAnnotations()).contains(file.path()));
+  }
+
+  public List<TaskFile> mountedFiles() {
+    return files.stream().filter(file -> volumeFilledBy(file).isEmpty()).toList();
   }
 
   /** The same for a container whose network is prepared: the Engine connects it to none. */

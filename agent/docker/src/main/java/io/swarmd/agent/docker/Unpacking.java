@@ -1,0 +1,97 @@
+package io.swarmd.agent.docker;
+
+import io.swarmd.api.v1.PackedFile;
+import io.swarmd.model.files.PackedFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Writes packed folders (compose files sheet, 10). Users choose their names and links, and the agent is root. So it writes only
+ * new files, and only where no container can reach them yet.
+ */
+final class Unpacking {
+
+  /** Beside a volume's files: what is still to be moved there. It stays when empty, so that a volume is filled only once. */
+  private static final String FIRST_CONTENT = "swarmd-first-content";
+
+  private Unpacking() {}
+
+  /** Replaces what is at the path. */
+  static void write(PackedFile file, Path path) throws IOException {
+    deleteTree(path);
+    create(file, path);
+  }
+
+  private static void create(PackedFile file, Path path) throws IOException {
+    if (file.hasLink()) {
+      Files.createSymbolicLink(path, PackedFiles.path(file.getLink()));
+      return;
+    }
+    if (file.hasFolder()) {
+      Files.createDirectory(path, TaskFiles.OURS_ALONE);
+      for (PackedFile inner : file.getFolder().getFilesList()) {
+        create(inner, path.resolve(PackedFiles.path(inner.getName())));
+      }
+    } else {
+      Files.write(Files.createFile(path, TaskFiles.OURS_TO_WRITE), file.getContent().toByteArray(), StandardOpenOption.WRITE,
+          StandardOpenOption.DSYNC);
+    }
+    setOwnerAndMode(file, path);
+  }
+
+  private static void setOwnerAndMode(PackedFile file, Path path) throws IOException {
+    TaskFiles.setIfOther(path, "unix:gid", file.getGid());
+    TaskFiles.setIfOther(path, "unix:uid", file.getUid());
+    Files.setAttribute(path, "unix:mode", file.getMode() & PackedFiles.MODE_BITS);
+  }
+
+  /**
+   * Gives an empty volume its first content. After a crash, the next call goes on.
+   *
+   * @param data the folder in which the Engine keeps the volume's files
+   */
+  static void fillVolume(PackedFile folder, Path data) throws IOException {
+    Path first = data.resolveSibling(FIRST_CONTENT);
+    if (Files.notExists(first)) {
+      if (!list(data, 1).isEmpty()) {
+        return;
+      }
+      Path unfinished = data.resolveSibling(FIRST_CONTENT + ".unfinished");
+      write(folder, unfinished);
+      setOwnerAndMode(folder, data);
+      Files.move(unfinished, first);
+    }
+    for (Path file : list(first, PackedFiles.MOST_FILES)) {
+      Path target = data.resolve(file.getFileName());
+      if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+        deleteTree(file);
+      } else {
+        Files.move(file, target, StandardCopyOption.ATOMIC_MOVE);
+      }
+    }
+  }
+
+  private static List<Path> list(Path folder, int most) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.limit(most).toList();
+    }
+  }
+
+  /** Follows no link. */
+  static void deleteTree(Path path) throws IOException {
+    if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+      // An agent that is not root needs this for a folder that was packed as read-only.
+      Files.setAttribute(path, "unix:mode", 0700);
+      for (Path inner : list(path, Integer.MAX_VALUE)) {
+        deleteTree(inner);
+      }
+    }
+    Files.deleteIfExists(path);
+  }
+}

@@ -1,0 +1,72 @@
+package io.swarmd.model.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.google.protobuf.ByteString;
+import io.swarmd.api.Annotations;
+import io.swarmd.api.v1.PackedFile;
+import io.swarmd.api.v1.PackedFolder;
+import io.swarmd.model.service.Stack;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PackedFilesTest {
+
+  private static PackedFile file(String name) {
+    return PackedFile.newBuilder().setName(name).setContent(ByteString.EMPTY).build();
+  }
+
+  private static PackedFile folder(List<PackedFile> files) {
+    return PackedFile.newBuilder().setName("a").setFolder(PackedFolder.newBuilder().addAllFiles(files)).build();
+  }
+
+  private static void isRefused(PackedFile file) {
+    assertThatIllegalArgumentException().isThrownBy(() -> PackedFiles.unpack(PackedFiles.pack(file)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", ".", "..", "%2E%2E", "a/b", "a%2Fb", "../a", "a%00", "a?b", "a b"})
+  void aNameIsOneStepIntoItsFolder(String name) {
+    isRefused(folder(List.of(folder(List.of(file(name))))));
+  }
+
+  @Test
+  void noFileIsWrittenThroughALink() {
+    PackedFile link = PackedFile.newBuilder().setName("a").setLink("../..").build();
+
+    isRefused(link);
+    isRefused(folder(List.of(link, file("%61"))));
+  }
+
+  @Test
+  void theLimitsAreKept() {
+    PackedFile deep = file("a");
+    for (int level = 0; level < PackedFiles.DEEPEST; level++) {
+      deep = folder(List.of(deep));
+    }
+    assertThat(PackedFiles.unpack(PackedFiles.pack(deep))).isEqualTo(deep);
+    isRefused(folder(List.of(deep)));
+    isRefused(folder(IntStream.range(0, PackedFiles.MOST_FILES).mapToObj(number -> file("f" + number)).toList()));
+    isRefused(PackedFile.newBuilder().setContent(ByteString.copyFrom(new byte[2 * PackedFiles.MOST_BYTES])).build());
+    assertThatIllegalArgumentException().isThrownBy(() -> PackedFiles.unpack(ByteString.copyFromUtf8("plain")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"caf%C3%A9", "latin%E9", "a%20b%3F%25", "../tmp", "tmp"})
+  void pathsKeepAllTheirBytes(String escaped) {
+    assertThat(PackedFiles.escaped(PackedFiles.path(escaped))).isEqualTo(escaped);
+  }
+
+  @Test
+  void aLongPathGetsANameThatManagersTake() {
+    String name = SentName.of("shop", "deep/".repeat(30) + "my nginx.conf", false);
+
+    assertThat(name).hasSize(64).matches("shop_mount\\.[\\w-]+my-nginx\\.conf\\.[0-9a-f]{8}");
+    assertThat(SentName.isOf(Annotations.newBuilder().setName(name).putLabels(Stack.LABEL, "shop").build())).isTrue();
+    assertThat(SentName.isOf(Annotations.newBuilder().setName("shop_mount.conf").putLabels(Stack.LABEL, "shop").build())).isFalse();
+  }
+}

@@ -1,0 +1,93 @@
+package io.swarmd.orchestrator.startorder;
+
+import io.swarmd.api.Annotations;
+import io.swarmd.api.Service;
+import io.swarmd.model.service.Stack;
+import io.swarmd.model.startorder.StartOrder;
+import io.swarmd.store.Change;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Notices that a stack is being deployed (orchestration sheet, 20.1). {@code docker stack deploy} writes every service, in an
+ * order of chance. A service that comes before one that it waits for would take the last version of that one for ready.
+ */
+final class StackDeploys {
+
+  /** A deploy is over when it has written no service for this long. Between two, clients may ask a registry. */
+  static final Duration QUIET = Duration.ofSeconds(5);
+  /** Nobody is held for longer, even if changes keep coming. */
+  static final Duration LONGEST = Duration.ofMinutes(2);
+
+  /** @param written the names of its services so far */
+  private record Deploy(Instant last, Set<String> written) {}
+
+  /** @param unwritten the services that it waits for, and that the deploy has yet to write */
+  record Hold(Instant until, Set<String> unwritten) {}
+
+  /** By stack, the oldest first. */
+  private final SequencedMap<String, Deploy> deploys = new LinkedHashMap<>();
+  /** By service id. Their times are the latest ones. */
+  private final Map<String, Hold> holds = new HashMap<>();
+
+  /** Whether the change gives a service of a stack a new version of its spec, which may say the same. */
+  static boolean isWrite(Change<?> change) {
+    return change.object() instanceof Service service && !Stack.of(service.getSpec().getAnnotations()).isEmpty()
+        && (change instanceof Change.Created<?> || change instanceof Change.Updated<?> updated
+            && !((Service) updated.old()).getSpecVersion().equals(service.getSpecVersion()));
+  }
+
+  void clear() {
+    deploys.clear();
+    holds.clear();
+  }
+
+  void forget(String serviceId) {
+    holds.remove(serviceId);
+  }
+
+  /** @param dependents the services that wait for this one */
+  void written(Service service, Collection<Service> dependents, Instant now) {
+    while (!deploys.isEmpty() && !now.isBefore(deploys.firstEntry().getValue().last().plus(QUIET))) {
+      deploys.pollFirstEntry();
+    }
+    Annotations annotations = service.getSpec().getAnnotations();
+    String name = annotations.getName();
+    // A service that is written again belongs to the next deploy.
+    Set<String> written = Optional.ofNullable(deploys.remove(Stack.of(annotations))).map(Deploy::written)
+        .filter(names -> !names.contains(name)).orElseGet(HashSet::new);
+    written.add(name);
+    deploys.put(Stack.of(annotations), new Deploy(now, written));
+    dependents.stream().map(other -> holds.get(other.getId())).filter(Objects::nonNull)
+        .forEach(hold -> hold.unwritten().remove(name));
+    if (service.getWaitsForOthers()) {
+      holds.put(service.getId(), new Hold(now.plus(LONGEST), StartOrder.of(annotations).stream()
+          .map(other -> other.name(annotations)).filter(other -> !written.contains(other))
+          .collect(Collectors.toCollection(TreeSet::new))));
+    }
+  }
+
+  /** Empty if the service need not wait for the rest of a deploy. */
+  Optional<Hold> hold(Service service, Instant now) {
+    Hold hold = holds.get(service.getId());
+    Deploy deploy = deploys.get(Stack.of(service.getSpec().getAnnotations()));
+    if (hold == null || deploy == null || hold.unwritten().isEmpty()) {
+      return Optional.empty();
+    }
+    Instant until = Collections.min(List.of(hold.until(), deploy.last().plus(QUIET)));
+    return now.isBefore(until) ? Optional.of(new Hold(until, hold.unwritten())) : Optional.empty();
+  }
+}

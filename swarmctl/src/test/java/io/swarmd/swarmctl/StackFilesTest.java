@@ -1,0 +1,285 @@
+package io.swarmd.swarmctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.grpc.stub.StreamObserver;
+import io.swarmd.api.Config;
+import io.swarmd.api.ConfigReference;
+import io.swarmd.api.ContainerSpec;
+import io.swarmd.api.CreateConfigRequest;
+import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.FileTarget;
+import io.swarmd.api.Mount;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeRole;
+import io.swarmd.api.RemoveConfigRequest;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.UpdateConfigRequest;
+import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.v1.AccessGrpc;
+import io.swarmd.api.v1.GetRightsRequest;
+import io.swarmd.api.v1.GetRightsResponse;
+import io.swarmd.api.v1.PackedFile;
+import io.swarmd.api.v1.PackedFolder;
+import io.swarmd.model.files.PackedFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a deploy makes of the files and folders that services mount from the project's folder. */
+class StackFilesTest {
+
+  private static final String[] FROM_A_LAPTOP = {"-H", "tcp://manager.test:2376"};
+
+  private final GetRightsResponse.Builder rights = GetRightsResponse.newBuilder().setAdmin(true);
+  private final CommandLineFixture line = new CommandLineFixture(new AccessGrpc.AccessImplBase() {
+    @Override
+    public void getRights(GetRightsRequest request, StreamObserver<GetRightsResponse> observer) {
+      observer.onNext(rights.build());
+      observer.onCompleted();
+    }
+  });
+  @TempDir private Path folder;
+
+  @BeforeEach
+  void noLogins() {
+    line.environment.put("DOCKER_CONFIG", folder.resolve(".docker").toString());
+  }
+
+  @AfterEach
+  void close() {
+    line.close();
+  }
+
+  private Path write(String name, String mode, String content) throws IOException {
+    Path file = folder.resolve(name);
+    Files.createDirectories(file.getParent());
+    for (Path above = file.getParent(); !above.equals(folder); above = above.getParent()) {
+      Files.setPosixFilePermissions(above, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+    return Files.setPosixFilePermissions(Files.writeString(file, content), PosixFilePermissions.fromString(mode));
+  }
+
+  private String[] command(String services, String... flags) throws IOException {
+    Files.writeString(folder.resolve("compose.yaml"), "services:\n" + services.indent(2));
+    return Stream.concat(Stream.of("stack", "deploy", "--resolve-image", "never", "-c", folder + "/compose.yaml", "shop"),
+        Stream.of(flags)).toArray(String[]::new);
+  }
+
+  private static String web(String... mounts) {
+    return "web: {image: nginx, volumes: ['" + String.join("', '", mounts) + "']}";
+  }
+
+  /** Returns the spec of web. The manager keeps the services and configs. */
+  private ServiceSpec deploy(String services, String... flags) throws IOException {
+    line.control.changes.clear();
+    line.shows(command(services, flags));
+    line.control.services.clear();
+    for (Message change : line.control.changes) {
+      switch (change) {
+        case CreateServiceRequest created -> keep(created.getSpec());
+        case UpdateServiceRequest updated -> keep(updated.getSpec());
+        case CreateConfigRequest created ->
+            line.control.configs.add(Config.newBuilder().setId("created-id").setSpec(created.getSpec()).build());
+        default -> { }
+      }
+    }
+    return spec("shop_web");
+  }
+
+  private void keep(ServiceSpec spec) {
+    line.control.services.add(Service.newBuilder().setId(spec.getAnnotations().getName()).setSpec(spec).build());
+  }
+
+  private ServiceSpec spec(String name) {
+    return line.control.services.stream().filter(service -> service.getId().equals(name)).findFirst().orElseThrow().getSpec();
+  }
+
+  private static ContainerSpec container(ServiceSpec spec) {
+    return spec.getTask().getContainer();
+  }
+
+  private <T extends Message> List<T> changes(Class<T> kind) {
+    return line.control.changes.stream().filter(kind::isInstance).map(kind::cast).toList();
+  }
+
+  private void refused(String problem, String services, String... flags) throws IOException {
+    line.fails(folder + "/compose.yaml:2: services.web.volumes.0 " + problem, command(services, flags));
+    assertThat(line.control.changes).isEmpty();
+  }
+
+  private void writeNoise(String name, int bytes) throws IOException {
+    byte[] noise = new byte[bytes];
+    new Random(1).nextBytes(noise);
+    Files.write(write(name, "rw-r--r--", ""), noise);
+  }
+
+  @Test
+  void aFileIsAPlainConfigWithItsMode() throws IOException {
+    write("run.sh", "rwxr-xr-x", "echo");
+    ServiceSpec web = deploy(web("./run.sh:/run.sh:ro,z", "/etc/hosts:/h:ro"));
+
+    assertThat(container(web).getMountsList()).extracting(Mount::getSource).containsExactly("/etc/hosts");
+    assertThat(container(web).getConfigs(0).getConfigName()).matches("shop_mount\\.run\\.sh\\.[0-9a-f]{8}");
+    assertThat(container(web).getConfigs(0).getFile())
+        .isEqualTo(FileTarget.newBuilder().setName("/run.sh").setUid("0").setGid("0").setMode(0755).build());
+    assertThat(changes(CreateConfigRequest.class).getFirst().getSpec().getData().toStringUtf8()).isEqualTo("echo");
+    assertThat(web.getAnnotations().getLabelsMap().keySet()).as("stock Engines run it").noneMatch(key -> key.startsWith("swarmd"));
+    assertThat(line.err).isEmpty();
+  }
+
+  @Test
+  void aFolderIsPackedWithoutItsTimes() throws IOException {
+    Path script = write("conf/sub/run.sh", "rwxr-xr-x", "echo");
+    Files.createSymbolicLink(folder.resolve("conf/link"), Path.of("sub/run.sh"));
+    write("empty", "rw-r--r--", "");
+    String services = web("./conf:/conf:ro", "./empty:/empty:ro") + "\nother: {image: nginx, volumes_from: [web]}";
+    ServiceSpec first = deploy(services);
+
+    assertThat(first.getAnnotations().getLabelsMap()).containsEntry("swarmd.unpack", "/conf,/empty");
+    assertThat(container(spec("shop_other")).getConfigsList()).isEqualTo(container(first).getConfigsList());
+    assertThat(changes(CreateConfigRequest.class)).hasSize(2);
+    PackedFolder conf = PackedFiles.unpack(changes(CreateConfigRequest.class).getFirst().getSpec().getData()).getFolder();
+    assertThat(conf.getFiles(0).getLink()).isEqualTo("sub/run.sh");
+    assertThat(conf.getFiles(1).getFolder().getFiles(0)).isEqualTo(
+        PackedFile.newBuilder().setName("run.sh").setMode(0755).setContent(ByteString.copyFromUtf8("echo")).build());
+
+    Files.setLastModifiedTime(script, FileTime.fromMillis(0));
+    assertThat(container(deploy(services)).getConfigsList()).isEqualTo(container(first).getConfigsList());
+    Files.writeString(script, "echo 2");
+    assertThat(container(deploy(services)).getConfigsList()).extracting(ConfigReference::getConfigId)
+        .containsExactly("new-id", "created-id");
+  }
+
+  @Test
+  void whatNotAllMayReadIsASecret() throws IOException {
+    write("tls/cert", "rw-r--r--", "public");
+    write("tls/key", "rw-------", "hush");
+    ServiceSpec web = deploy(web("./tls:/tls:ro", "./tls/key:/key:ro"));
+
+    assertThat(changes(CreateConfigRequest.class)).isEmpty();
+    assertThat(container(web).getSecretsList()).extracting(secret -> secret.getFile().getName()).containsExactly("/tls", "/key");
+    assertThat(container(web).getSecrets(1).getFile().getMode()).isEqualTo(0600);
+    assertThat(container(web).getSecrets(1).getFile().getUid()).isEqualTo(Files.getAttribute(folder, "unix:uid").toString());
+  }
+
+  @Test
+  void aLinkOutOfTheFolderIsRefused() throws IOException {
+    write("conf/a", "rw-r--r--", "a");
+    Files.createSymbolicLink(folder.resolve("conf/out"), Path.of("../compose.yaml"));
+
+    refused("cannot send ./conf with the stack: it has the link out, which leads out of it; put a copy in its place",
+        web("./conf:/conf:ro"));
+  }
+
+  @Test
+  void whatIsTooLargeStaysOnANodeAndIsRefusedFromElsewhere() throws IOException {
+    writeNoise("big/noise", 1100 << 10);
+
+    refused("cannot send ./big with the stack: it has 1100 KiB packed, and the limit is 1000 KiB; put it into the image, or "
+        + "mount a volume", web("./big:/big:ro"), FROM_A_LAPTOP);
+    refused("mounts ./missing, which is not there: make it, or remove the mount", web("./missing:/m:ro"), FROM_A_LAPTOP);
+    assertThat(container(deploy(web("./big:/big:ro"))).getMounts(0).getSource()).isEqualTo(folder + "/big");
+    assertThat(line.err).contains("mounts ./big of this node, and does not send it: it has 1100 KiB packed");
+  }
+
+  @Test
+  void whatOneServiceWritesIsDataForAll() throws IOException {
+    write("data/sub/a", "rw-r--r--", "a");
+    String services = web("./data/sub:/srv:ro") + "\napp: {image: app, volumes: ['./data:/data']}";
+
+    assertThat(container(deploy(services)).getMounts(0).getSource()).isEqualTo(folder + "/data/sub");
+    assertThat(changes(CreateConfigRequest.class)).isEmpty();
+
+    line.control.services.clear();
+    Mount mount = container(deploy(services, FROM_A_LAPTOP)).getMounts(0);
+    assertThat(mount.getSource()).startsWith("shop_data-").isEqualTo(container(spec("shop_app")).getMounts(0).getSource());
+    assertThat(mount.getVolumeOptions().getSubpath()).isEqualTo("sub");
+  }
+
+  @Test
+  void fromElsewhereAWritableFolderFillsAVolumeOnce() throws IOException {
+    Path file = write("data/a", "rw-r--r--", "1");
+    ServiceSpec first = deploy(web("./data:/data"), FROM_A_LAPTOP);
+    Mount mount = container(first).getMounts(0);
+    assertThat(mount.getType()).isEqualTo(Mount.Type.VOLUME);
+    assertThat(mount.getVolumeOptions().getNocopy()).isTrue();
+    assertThat(container(first).getConfigs(0).getFile().getName()).isEqualTo("/data");
+    assertThat(line.err).contains("becomes the volume " + mount.getSource() + ", which is filled from ./data once");
+
+    assertThat(deploy(web("./data:/data"), FROM_A_LAPTOP)).isEqualTo(first);
+    assertThat(line.err).doesNotContain("./data");
+    Files.writeString(file, "2");
+    assertThat(deploy(web("./data:/data"))).as("also when typed on a node").isEqualTo(first);
+    assertThat(changes(UpdateConfigRequest.class)).isEmpty();
+    assertThat(line.err).contains("is the volume " + mount.getSource() + ", which does not get the changes of ./data");
+  }
+
+  @Test
+  void runningServicesKeepTheirBindsAndDataIsNeverSent() throws IOException {
+    write("conf/a", "rw-r--r--", "a");
+    write("data/a", "rw-r--r--", "a");
+    ServiceSpec.Builder running = deploy("web: {image: nginx}").toBuilder();
+    ContainerSpec.Builder mounts = running.getTaskBuilder().getContainerBuilder();
+    mounts.addMountsBuilder().setSource("/srv/shop/conf").setTarget("/conf").setReadonly(true);
+    mounts.addMountsBuilder().setSource("/srv/shop/data").setTarget("/data");
+    line.control.services.clear();
+    keep(running.build());
+    String services = web("./conf:/conf:ro", "./data:/data");
+
+    assertThat(deploy(services, FROM_A_LAPTOP)).isEqualTo(running.build());
+    assertThat(line.err).contains("mounts /srv/shop/conf of the node that runs the task, as it did until now: deploy with "
+        + "--send-files");
+    ContainerSpec sent = container(deploy(services, "--send-files", FROM_A_LAPTOP[0], FROM_A_LAPTOP[1]));
+    assertThat(sent.getMountsList()).extracting(Mount::getSource).containsExactly("/srv/shop/data");
+    assertThat(sent.getConfigsCount()).isOne();
+  }
+
+  @Test
+  void aFolderStaysABindWhileAManagerIsOfAnEarlierRelease() throws IOException {
+    write("conf/a", "rw-r--r--", "a");
+    Node.Builder manager = Node.newBuilder().setRole(NodeRole.MANAGER);
+    manager.getDescriptionBuilder().setHostname("m1").setCanManage(true).setKnowsTeams(true);
+    line.control.nodes.add(manager.build());
+    ContainerSpec web = container(deploy(web("./conf:/conf:ro", "./conf/a:/a:ro")));
+
+    assertThat(web.getMountsList()).extracting(Mount::getTarget).containsExactly("/conf");
+    assertThat(line.err).contains("does not send it: that needs a newer swarmd on all managers: upgrade m1");
+  }
+
+  @Test
+  void aTeamMountsOnlyThePathsThatItIsAllowed() throws IOException {
+    write("nginx.conf", "rw-r--r--", "events {}");
+    rights.setAdmin(false).addTeamsBuilder().getAllowBuilder().addMounts(folder + "/allowed");
+    ContainerSpec web = container(deploy(web("./nginx.conf:/etc/nginx.conf", "./data:/data", "./allowed:/allowed")));
+
+    assertThat(web.getConfigsList()).extracting(config -> config.getFile().getName()).containsExactly("/etc/nginx.conf");
+    assertThat(web.getMountsList()).extracting(Mount::getType, Mount::getTarget)
+        .containsExactly(tuple(Mount.Type.VOLUME, "/data"), tuple(Mount.Type.BIND, "/allowed"));
+    assertThat(line.err).contains("sends the file ./nginx.conf with the stack, so tasks cannot write it");
+  }
+
+  @Test
+  void theConfigOfAMountThatIsGoneIsRemoved() throws IOException {
+    write("a", "rw-r--r--", "a");
+    deploy(web("./a:/a:ro"));
+    deploy(web("./a:/a:ro"));
+    assertThat(changes(RemoveConfigRequest.class)).isEmpty();
+
+    deploy("web: {image: nginx}");
+    assertThat(changes(RemoveConfigRequest.class)).hasSize(1);
+  }
+}

@@ -1,0 +1,209 @@
+package io.swarmd.swarmd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.GetConfigRequest;
+import io.swarmd.api.ListNodesRequest;
+import io.swarmd.api.ListServicesRequest;
+import io.swarmd.api.Service;
+import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.swarmctl.SwarmctlMain;
+import io.swarmd.swarmctl.command.CommandContext;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code swarmctl stack deploy} with a real manager. Each test has stacks of its own. */
+@Tag("longer")
+@Timeout(120)
+class StackDeployTest {
+
+  private static LocalSwarm swarm;
+  @TempDir private Path folder;
+
+  @BeforeAll
+  static void start() throws IOException {
+    swarm = new LocalSwarm(LocalSwarm.temporaryDirectory());
+    swarm.start("m1");
+    await("a node").ignoreException(StatusRuntimeException.class).until(() -> swarm.control("m1")
+        .listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream().anyMatch(node -> node.hasDescription()));
+  }
+
+  @AfterAll
+  static void stop() {
+    swarm.close();
+  }
+
+  /** Returns all that the command prints. */
+  private String swarmctl(String... arguments) {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    PrintStream both = new PrintStream(output, true, StandardCharsets.UTF_8);
+    SwarmctlMain.program(new CommandContext(InputStream.nullInputStream(), both, both, Map.of("DOCKER_HOST", "unix:///none")::get,
+        _ -> swarm.channel("m1"), Instant::now, System::nanoTime, Thread::sleep)).run(arguments);
+    return output.toString(StandardCharsets.UTF_8).replace(folder + "/", "");
+  }
+
+  private String deploy(String stack, String file, String... flags) throws IOException {
+    return swarmctl(Stream.concat(Stream.of("stack", "deploy", "--resolve-image", "never", "-c",
+        write("compose.yaml", file).toString(), stack), Stream.of(flags)).toArray(String[]::new));
+  }
+
+  private Path write(String name, String content) throws IOException {
+    return Files.setPosixFilePermissions(Files.writeString(folder.resolve(name), content),
+        PosixFilePermissions.fromString("rw-r--r--"));
+  }
+
+  private static Service service(String name) {
+    return swarm.control("m1").listServices(ListServicesRequest.newBuilder()
+        .setFilters(ListServicesRequest.Filters.newBuilder().addNames(name)).build()).getServices(0);
+  }
+
+  private static List<String> configs(String name) {
+    return service(name).getSpec().getTask().getContainer().getConfigsList().stream().map(config -> swarm.control("m1")
+        .getConfig(GetConfigRequest.newBuilder().setConfigId(config.getConfigId()).build()).getConfig().getSpec().getData()
+        .toStringUtf8()).toList();
+  }
+
+  @Test
+  void allThatManagersRejectIsNamedBeforeAnythingIsMade() throws IOException {
+    write("large", "x".repeat(600 << 10));
+
+    assertThat(deploy("wrong", """
+        services:
+          a: {image: img, ports: ["7001:80"]}
+          b:
+            image: img
+            ports: ["7001:80"]
+          c:
+            image: img
+            deploy: {placement: {constraints: [node.colour == red]}}
+          d: {image: img, secrets: [large]}
+        secrets:
+          large: {file: ./large}
+        """).lines()).satisfiesExactly(
+        line -> assertThat(line).startsWith("Error: compose.yaml:11: secrets.large is rejected: secret data must be"),
+        line -> assertThat(line).startsWith("compose.yaml:5: services.b.ports is rejected: port '7001' is already in use"),
+        line -> assertThat(line).startsWith("compose.yaml:8: services.c.deploy.placement is rejected: "));
+    assertThat(swarmctl("network", "ls") + swarmctl("service", "ls")).doesNotContain("wrong");
+  }
+
+  @Test
+  void aPortMayGoToAnotherServiceOfTheStack() throws IOException {
+    deploy("ports", "services: {a: {image: img, ports: ['7010:80']}, old: {image: img, ports: ['7011:80']}}");
+    await("its port").until(() -> service("ports_a").getEndpoint().getPortsCount() == 1);
+
+    assertThat(deploy("ports", "services: {a: {image: img}, b: {image: img, ports: ['7010:80', '7011:81']}}", "--prune"))
+        .doesNotContain("Error").contains("Removing service ports_old", "Creating service ports_b");
+  }
+
+  @Test
+  void aStackSharesTheSecretOfAnotherButCannotChangeIt() throws IOException {
+    String file = "services: {db: {image: img, secrets: [pw]}}\nsecrets: {pw: {name: db_password, file: ./pw}}";
+    write("pw", "one");
+    deploy("prod", file);
+    assertThat(deploy("staging", file)).doesNotContain("Error");
+    write("pw", "two");
+
+    assertThat(deploy("staging", file)).isEqualTo("Error: compose.yaml:2: secrets.pw is rejected: secret db_password belongs to "
+        + "stack prod and has other data: choose another name for it in stack staging, or declare it external\n");
+    assertThat(swarmctl("stack", "rm", "staging")).doesNotContain("secret");
+    assertThat(deploy("prod", file)).doesNotContain("Error");
+  }
+
+  @Test
+  void aDryRunSaysWhatWouldChange() throws IOException {
+    String file = """
+        services:
+          db: {image: img, secrets: [pw]}
+          app: {image: img, depends_on: {db: {condition: service_started, restart: true}}}
+          web: {image: img, volumes: ['./conf:/conf:ro'], deploy: {replicas: 1}}
+          old: {image: img}
+        secrets: {pw: {file: ./pw}}
+        """;
+    write("pw", "one");
+    write("conf", "one");
+    assertThat(deploy("dry", file, "--dry-run")).startsWith("Would create network dry_default\nWould create secret dry_pw\n")
+        .endsWith("Would create service dry_db\nWould create service dry_app\nWould create service dry_old\n"
+            + "Would create service dry_web\n");
+    assertThat(swarmctl("network", "ls")).doesNotContain("dry");
+    deploy("dry", file);
+    assertThat(deploy("dry", file, "--dry-run")).isEqualTo("Nothing would change\n");
+
+    write("pw", "two");
+    assertThat(deploy("dry", file.replace("replicas: 1", "replicas: 2").replace("old:", "new:"), "--dry-run", "--prune"))
+        .isEqualTo("""
+        Would remove service dry_old
+        Would update secret dry_pw
+        Would update service dry_db and replace its tasks: secret dry_pw
+        Would restart service dry_app after dry_db
+        Would create service dry_new
+        Would update service dry_web: replicas 2
+        """);
+  }
+
+  @Test
+  void aRollbackBringsTheContentOfItsVersionBack() throws IOException {
+    String file = """
+        services: {web: {image: img, configs: [site], secrets: [pw], volumes: ['./mounted:/mounted:ro']}}
+        configs: {site: {file: ./site}}
+        secrets: {pw: {file: ./pw}}
+        """;
+    for (int version = 1; version <= 4; version++) {
+      write("site", "listen 80\nsite " + version + "\n");
+      write("mounted", "mounted " + version);
+      write("pw", "pw " + version);
+      deploy("back", file);
+    }
+    assertThat(swarmctl("service", "diff", "back_web", "1", "4")).containsPattern("config back_site line 2 +site 1 +site 4\n")
+        .doesNotContain("listen");
+
+    assertThat(swarmctl("service", "rollback", "--to", "1", "back_web"))
+        .contains("Warning: secret back_pw keeps its present data").doesNotContain("config");
+    assertThat(configs("back_web")).containsExactly("listen 80\nsite 1\n", "mounted 1");
+    deploy("back", file);
+    assertThat(configs("back_web")).containsExactly("listen 80\nsite 4\n", "mounted 4");
+    assertThat(deploy("back", "services: {web: {image: img}}")).as("its versions need them").doesNotContain("Removing");
+    assertThat(deploy("back", "services: {other: {image: img}}", "--prune")).contains("Removing config back_mount.mounted.");
+  }
+
+  @Test
+  void aRunOfAScheduleIsNoChangeBySomebody() throws IOException {
+    deploy("cron", "services: {job: {image: img, deploy: {mode: replicated-job, labels: {swarmd.schedule: '* * * * * *'}}}}");
+    Service seen = service("cron_job");
+    await("a run").until(() -> !service("cron_job").getMeta().getVersion().equals(seen.getMeta().getVersion()));
+    UpdateServiceRequest.Builder update = UpdateServiceRequest.newBuilder().setServiceId(seen.getId())
+        .setServiceVersion(seen.getMeta().getVersion()).setSpec(seen.getSpec());
+    update.getSpecBuilder().getTaskBuilder().getContainerBuilder().addEnv("A=1");
+
+    Service changed = swarm.control("m1").updateService(update.build()).getService();
+    assertThatThrownBy(() -> swarm.control("m1").updateService(update.build())).hasMessageContaining("out of sequence");
+    assertThat(swarmctl("service", "rollback", "cron_job")).doesNotContain("Error");
+    assertThatThrownBy(() -> swarm.control("m1").updateService(update.setServiceVersion(changed.getMeta().getVersion()).build()))
+        .as("a rollback is a change").hasMessageContaining("out of sequence");
+    swarmctl("stack", "rm", "cron");
+  }
+
+  @Test
+  void managersSayWhichTasksNoNodeCanRun() throws IOException {
+    assertThat(deploy("nowhere", "services: {web: {image: img, deploy: {placement: {constraints: [node.hostname == m9]}}}}"))
+        .containsPattern("Warning: .*no node meets node.hostname==m9");
+  }
+}
