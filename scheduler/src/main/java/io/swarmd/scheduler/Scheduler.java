@@ -208,10 +208,10 @@ public final class Scheduler implements ControlLoop {
   }
 
   private void observe(Task task, Instant now) {
-    failures.attempt(task.getServiceId(), now, () -> file(task, now));
+    failures.attempt(task.getServiceId(), now, () -> track(task, now));
   }
 
-  private void file(Task task, Instant now) {
+  private void track(Task task, Instant now) {
     String id = task.getId();
     switch (Standing.of(task)) {
       case NONE -> {

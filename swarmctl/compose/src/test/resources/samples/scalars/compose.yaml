@@ -49,7 +49,7 @@ services:
       a40: "- dash"
       a41: "'single' \"double\""
       a42: "trailing\n\n"
-      a43: "\n leading"
+      a43: " leading\nblank"
       a44: "<<"
       a45: "\u0007 \u200b"
       a46: "a\\b"

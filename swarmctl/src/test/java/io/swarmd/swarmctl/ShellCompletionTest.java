@@ -64,8 +64,9 @@ class ShellCompletionTest {
         "offer swarmctl node ins",
         "offer swarmctl node inspect ''",
         "offer swarmctl node ls --format = j",
+        "offer swarmctl node update --label-add zone =",
         "touch \"$HOME/some file\"; cd \"$HOME\"; offer swarmctl secret create x --file some");
-    assertThat(printed).isEqualTo("inspect\nalpha\njson\nsome file\n");
+    assertThat(printed).isEqualTo("inspect\nalpha\njson\n\nsome file\n");
   }
 
   @Test

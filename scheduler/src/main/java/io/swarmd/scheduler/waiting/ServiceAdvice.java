@@ -186,7 +186,7 @@ final class ServiceAdvice {
   }
 
   private static String ofRule(NodeRule rule, List<Node> failing) {
-    return "add a node that can do " + (rule.asksFor().isEmpty() ? "this" : rule.asksFor()) + ": no other can ("
+    return "add a node for " + (rule.asksFor().isEmpty() ? "this service" : rule.asksFor()) + ": no node fits ("
         + failing.stream().map(rule.cause()).map(cause -> cause.isEmpty() ? rule.failure() : cause).distinct().sorted()
             .collect(Collectors.joining(", ")) + ")";
   }

@@ -92,7 +92,7 @@ class PlacementAdviceTest {
     service.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("nginx");
     service.getSpecBuilder().getAnnotationsBuilder().putLabels("swarmd.gpus", "all");
     assertThat(ServiceAdvice.onNodes(service.build(), StoreState.of(objects.toArray(Message[]::new))))
-        .hasValue("add a node that can do swarmd.gpus=all: no other can (no swarmd, swarmd is too old for swarmd.gpus)");
+        .hasValue("add a node for swarmd.gpus=all: no node fits (no swarmd, swarmd is too old for swarmd.gpus)");
     Node.Builder able = ((Node) objects.getFirst()).toBuilder().setId("w3");
     able.getDescriptionBuilder().getEngineBuilder().putLabels("swarmd.engine.runtimes", "runc").putLabels("swarmd.gpus", "1");
     objects.add(able.build());
@@ -106,7 +106,7 @@ class PlacementAdviceTest {
     Node.Builder node = Node.newBuilder().setId("w1");
     node.getStatusBuilder().setState(State.READY);
     assertThat(ServiceAdvice.onNodes(service.build(), StoreState.of(node.build())))
-        .hasValue("add a node that can do windows: no other can (unsupported platform)");
+        .hasValue("add a node for windows: no node fits (unsupported platform)");
   }
 
   private static void bind(TaskSpec.Builder task, String folder) {

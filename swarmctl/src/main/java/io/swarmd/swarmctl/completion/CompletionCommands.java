@@ -114,10 +114,14 @@ public final class CompletionCommands {
     List<Suggestion> suggest(List<String> before, String typed) {
       // Some shells split --flag=value into three words.
       if (typed.equals("=")) {
-        return suggest(before, "");
+        return suggest(Stream.concat(before.stream(), Stream.of("=")).toList(), "");
       }
-      List<String> words = !before.isEmpty() && before.getLast().equals("=")
-          ? before.subList(0, before.size() - 1) : before;
+      boolean afterEquals = !before.isEmpty() && before.getLast().equals("=");
+      List<String> words = afterEquals ? before.subList(0, before.size() - 1) : before;
+      // They split the key=value of a label or a filter, too. Such a value is no argument of the command.
+      if (afterEquals && !words.isEmpty() && !words.getLast().startsWith("-")) {
+        return List.of();
+      }
       Parser.Line line = Parser.locate(catalogue.top(), words);
       Optional<Flag> open = words.isEmpty() ? Optional.empty()
           : line.place().flag(words.getLast()).filter(flag -> !flag.isSwitch());

@@ -114,8 +114,8 @@ public final class WebOptions {
     }
     if (viewers == null) {
       if (tls.isOnTcp()) {
-        log.warn("whoever has a certificate for the web page also rules the swarm through the Docker API: to let people only "
-            + "look, sign theirs by another authority and give that with --web-tlscacert");
+        log.warn("a certificate for the web UI also gives full access to the Docker API: for read-only access, "
+            + "sign certificates with another CA and name it in --web-tlscacert");
       }
       return new WebPage.Settings(new Listener.Tls(address.host(), address.port(),
           ClientTrust.of(tls.authority, tls.certificate, tls.key)), new Access.Certificate(), host, changes);

@@ -30,9 +30,23 @@ public final class LabelWarnings {
   }
 
   public static List<String> of(Target target, Map<String, String> labels) {
-    return labels.keySet().stream().filter(name -> name.startsWith(Label.PREFIX)).sorted()
+    return labels.keySet().stream().filter(name -> name.startsWith(Label.PREFIX) || hasMistypedPrefix(name)).sorted()
         .flatMap(name -> problem(target, name, labels.get(name)).map(text -> "label " + quoted(name) + text).stream())
         .limit(MAX_WARNINGS).toList();
+  }
+
+  /** Other programs have labels that begin with {@code swarm.}, so the rest must be exactly one of ours. */
+  private static boolean hasMistypedPrefix(String name) {
+    if (!name.regionMatches(true, 0, "swarm", 0, "swarm".length())) {
+      return false;
+    }
+    String meant = withPrefix(name);
+    return meant.startsWith(Label.PREFIX)
+        && KnownLabels.all().stream().anyMatch(label -> label.isSetByUsers() && label.name().equals(meant));
+  }
+
+  private static String withPrefix(String name) {
+    return name.replaceFirst("(?i)^swarmd?[._-]", Label.PREFIX);
   }
 
   private static Optional<String> problem(Target target, String name, String value) {
@@ -40,7 +54,7 @@ public final class LabelWarnings {
     Comparator<Label> ownFirst = Comparator.comparing(label -> label.target() != target);
     Optional<Label> found = KnownLabels.all().stream().filter(label -> label.name().equals(name)).sorted(ownFirst).findFirst();
     if (found.isEmpty()) {
-      return Optional.of(" is unknown and has no effect" + suggestion(target, name, ownFirst));
+      return Optional.of(" is unknown and has no effect" + suggestion(target, withPrefix(name), ownFirst));
     }
     Label label = found.get();
     if (label.target() != target) {

@@ -21,6 +21,8 @@ class LabelWarningsTest {
       CONTAINER | swarmd.schedule | x | " has no effect on a container: set it on the service (deploy.labels in a Compose file)"
       SERVICE | swarmd.stiky | true | " is unknown and has no effect: did you mean swarmd.sticky?"
       SERVICE | swarmd.Sticky | true | " is unknown and has no effect: did you mean swarmd.sticky?"
+      SERVICE | swarm.sticky | true | " is unknown and has no effect: did you mean swarmd.sticky?"
+      SERVICE | Swarmd_sticky | true | " is unknown and has no effect: did you mean swarmd.sticky?"
       SERVICE | swarmd.relai | true | " is unknown and has no effect: did you mean swarmd.relay, on a node?"
       SERVICE | swarmd.owner | me | " is unknown and has no effect"
       SERVICE | swarmd. | me | " is unknown and has no effect"
