@@ -78,10 +78,16 @@ public final class ImageDigests {
     if (early.filter(ImageDigests::isFound).isPresent()) {
       return early.get();
     }
-    // What nodes have from the registry may be outdated. It counts only if the registry does not know the name, or is silent.
+    // What nodes have from the registry may be outdated. It counts only if the registry lacks the name, or is out of reach.
     boolean isGone = early.filter(reply -> status(reply) == 404).isPresent() || !registry.isDone()
         || registry.isCompletedExceptionally();
-    return onNodes(name, "").filter(image -> isGone || !image.getFromRegistry()).map(this::reply).or(() -> later(registry))
+    // Docker Hub denies a name that it lacks. Its images without an owner need no login, so such a name was built on a node.
+    boolean isInNoRegistry = !name.contains("/")
+        && early.filter(reply -> RegistryRefusal.of(message(reply)) == RegistryRefusal.DENIED).isPresent();
+    boolean isUnreachable = early.filter(reply -> message(reply).contains("dial tcp")).isPresent();
+    return onNodes(name, "")
+        .map(image -> isInNoRegistry && image.getOriginUnknown() ? image.toBuilder().setFromRegistry(false).build() : image)
+        .filter(image -> isGone || isUnreachable || !image.getFromRegistry()).map(this::reply).or(() -> later(registry))
         .orElseThrow(() -> Failure.notFound("this node asks no registry about " + name));
   }
 

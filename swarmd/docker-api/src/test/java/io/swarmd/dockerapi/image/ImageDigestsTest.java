@@ -309,6 +309,27 @@ class ImageDigestsTest {
   }
 
   @Test
+  void anUnreachableRegistryCountsAsSilent() throws IOException {
+    onNode("/app:latest", "sha256:old", true);
+    failures.add(new Failure(500, "Get \"https://registry.example/v2/\": dial tcp: lookup registry.example: no such host"));
+
+    assertThat(find("app:latest")).contains("sha256:old");
+  }
+
+  @Test
+  void anImageOfUnknownOriginCountsAsBuiltIfDockerHubDeniesItsPlainName() throws IOException {
+    for (String name : List.of("app:1", "shop/app:1")) {
+      onNode("/" + name, "sha256:here", true);
+      onNodes.put("/" + name, onNodes.get("/" + name).toBuilder().setOriginUnknown(true)
+          .addAllArchitectures(List.of("amd64", "arm64")).build());
+      failures.add(new Failure(403, "denied: requested access to the resource is denied"));
+    }
+
+    assertThat(find("app:1")).contains("sha256:here", "amd64", "arm64");
+    assertThat(find("shop/app:1")).as("a login may be missing").startsWith("HTTP/1.1 403");
+  }
+
+  @Test
   void theClientsLoginIsTriedWhenTheClustersHasExpired() throws IOException {
     registry.put("private/web:1", "sha256:new");
     failures.add(new Failure(403, "denied: your authorization token has expired"));

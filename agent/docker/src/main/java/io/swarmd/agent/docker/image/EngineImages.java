@@ -102,6 +102,11 @@ final class EngineImages {
         reference.startsWith("sha256:") || ImageName.of(name).isOfRepository(ImageName.of(reference)));
   }
 
+  /** True for the containerd image store before API 1.53. */
+  static boolean isOfUnknownOrigin(JsonNode image) {
+    return image.has("Descriptor") && !image.has("Identity");
+  }
+
   /** When an inspected image was built; the epoch if it does not say. */
   static Instant created(JsonNode image) {
     try {

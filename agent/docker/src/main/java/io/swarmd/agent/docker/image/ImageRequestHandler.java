@@ -83,7 +83,7 @@ final class ImageRequestHandler implements OfferedImages {
         .setId(EngineImages.id(image)).setOs(image.path("Os").asText()).setArchitecture(image.path("Architecture").asText())
         .setVariant(image.path("Variant").asText()).addAllRegistryNames(images.registryNames(image))
         .setFromRegistry(images.isFromRegistry(request.getReference(), image)).addAllNames(EngineImages.names(image))
-        .addAllArchitectures(images.architectures(image))
+        .addAllArchitectures(images.architectures(image)).setOriginUnknown(EngineImages.isOfUnknownOrigin(image))
         .setCreatedSeconds(Math.max(0, EngineImages.created(image).getEpochSecond()));
     if (request.getBrief()) {
       images.digests(image).stream().sorted().findFirst()
