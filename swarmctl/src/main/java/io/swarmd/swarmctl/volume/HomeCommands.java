@@ -7,11 +7,10 @@ import io.swarmd.api.v1.ListLocalVolumesResponse;
 import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.RemoveLocalVolumeRequest;
 import io.swarmd.api.v1.SetHomeRequest;
-import io.swarmd.api.v1.VolumeCopy;
-import io.swarmd.api.v1.VolumeUser;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.volume.LocalVolumeRow;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
@@ -24,11 +23,8 @@ import io.swarmd.swarmctl.lookup.Lookup;
 import io.swarmd.swarmctl.lookup.Objects;
 import io.swarmd.swarmctl.text.Columns;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** The commands for local volumes and their homes (control sheet, 18.8). */
 public final class HomeCommands {
@@ -39,30 +35,16 @@ public final class HomeCommands {
   static final Flag YES = Flag.toggle("--yes", "-y", "delete a local volume without asking first");
   private static final Flag FORCE = Flag.toggle("--force", "-f", "do not ask first");
 
-  /** @param copy has no name if the node has not reported the volume */
-  private record Row(LocalVolume volume, VolumeCopy copy) {
-
-    boolean isBesideHome() {
-      return !volume.getNodeId().isEmpty() && !volume.getNodeId().equals(copy.getNodeId());
-    }
-
-    String users() {
-      return volume.getUsersList().stream().filter(user -> !isBesideHome()
-              && (volume.getHasHome() || copy.getNodeId().isEmpty() || user.getNodeIdsList().contains(copy.getNodeId())))
-          .map(VolumeUser::getServiceName).collect(Collectors.joining(", "));
-    }
-  }
-
-  private static final Listing<Row> VOLUMES = Listing.<Row>of(2, row -> row.volume.getName(),
-          row -> Output.json(row.volume.toBuilder().clearCopies().addCopies(row.copy).build()))
-      .column("Name", row -> row.volume.getName())
-      .column("Node", row -> row.copy.getNodeName())
-      .column("Size", row -> LocalVolumes.size(row.copy))
-      .column("Used By", Row::users)
-      .column("Status", row ->
-          row.isBesideHome() ? "unused copy; its home is " + row.volume.getNodeName() : row.volume.getState())
+  private static final Listing<LocalVolumeRow> VOLUMES = Listing.<LocalVolumeRow>of(2, row -> row.volume().getName(),
+          row -> Output.json(row.volume().toBuilder().clearCopies().addCopies(row.copy()).build()))
+      .column("Name", row -> row.volume().getName())
+      .column("Node", row -> row.copy().getNodeName())
+      .column("Size", row -> LocalVolumes.size(row.copy()))
+      .column("Used By", LocalVolumeRow::users)
+      .column("Status", LocalVolumeRow::status)
       .wide()
-      .column("Changed", row -> row.copy.getMeasured() ? Instant.ofEpochSecond(row.copy.getChangedSeconds()).toString() : "");
+      .column("Changed", row ->
+          row.copy().getMeasured() ? Instant.ofEpochSecond(row.copy().getChangedSeconds()).toString() : "");
 
   private HomeCommands() {}
 
@@ -86,7 +68,7 @@ public final class HomeCommands {
 
   /** Adds their table below that of the cluster volumes, if there are any. */
   static void listBelow(Invocation in, Predicate<String> names) {
-    List<Row> rows = rows(in, names);
+    List<LocalVolumeRow> rows = rows(in, names);
     if (!rows.isEmpty()) {
       in.out().println();
       in.out().println("===> Local volumes");
@@ -94,19 +76,11 @@ public final class HomeCommands {
     }
   }
 
-  private static List<Row> rows(Invocation in, Predicate<String> names) {
+  private static List<LocalVolumeRow> rows(Invocation in, Predicate<String> names) {
     ListLocalVolumesResponse answer = LocalVolumes.list(in, ListLocalVolumesRequest.newBuilder().setMeasure(true))
         .orElse(ListLocalVolumesResponse.getDefaultInstance());
-    List<Row> rows = new ArrayList<>();
-    answer.getVolumesList().stream().filter(volume -> names.test(volume.getName())).forEach(volume -> {
-      List<Row> own = volume.getCopiesList().stream().map(copy -> new Row(volume, copy))
-          .sorted(Comparator.comparing(Row::isBesideHome)).toList();
-      if (own.stream().allMatch(Row::isBesideHome)) {
-        rows.add(new Row(volume,
-            VolumeCopy.newBuilder().setNodeId(volume.getNodeId()).setNodeName(volume.getNodeName()).build()));
-      }
-      rows.addAll(own);
-    });
+    List<LocalVolumeRow> rows = answer.getVolumesList().stream().filter(volume -> names.test(volume.getName()))
+        .flatMap(volume -> LocalVolumeRow.of(volume).stream()).toList();
     if (!rows.isEmpty() || in.on(LOCAL.name())) {
       answer.getUnaskedList().forEach(node -> in.err().println("Volumes of " + node.getNodeName() + " are missing: "
           + node.getReason()));

@@ -19,6 +19,7 @@ import io.swarmd.web.detail.LogRoute;
 import io.swarmd.web.detail.SlotRoutes;
 import io.swarmd.web.detail.UsageRoute;
 import io.swarmd.web.detail.VersionRoutes;
+import io.swarmd.web.detail.VolumeRoute;
 import io.swarmd.web.detail.WaitingRoutes;
 import io.swarmd.web.live.LiveRoute;
 import io.swarmd.web.live.LiveSwarm;
@@ -91,6 +92,7 @@ public final class WebPage implements AutoCloseable {
     new UsageRoute(managers).routes(routes);
     new VersionRoutes(managers).routes(routes);
     new SlotRoutes(managers).routes(routes);
+    new VolumeRoute(managers).routes(routes);
     new LogRoute(managers, streams).routes(routes);
     if (settings.changes) {
       new ChangeRoutes(managers).routes(routes);

@@ -68,7 +68,8 @@ public final class FakeManager implements AutoCloseable {
   public FakeManager() throws IOException {
     String name = InProcessServerBuilder.generateName();
     server = InProcessServerBuilder.forName(name).addService(new Copy()).addService(new Watches()).addService(new Control())
-        .addService(new FakeWaiting()).addService(new FakeLogs()).addService(new FakeUsage()).build().start();
+        .addService(new FakeWaiting()).addService(new FakeLogs()).addService(new FakeUsage())
+        .addService(new FakeLocalVolumes()).build().start();
     channel = InProcessChannelBuilder.forName(name).build();
   }
 

@@ -160,6 +160,16 @@ class WebPageTest {
   }
 
   @Test
+  void localVolumesComeWithNodeSizeAndUsers() throws Exception {
+    String home = "{'volumes':[{'name':'shop_db','node':'m2','nodeName':'m2','status':'in use','users':'shop_db'";
+
+    assertThat(visitor.get("/api/volumes/stored").body().replace('"', '\'')).isEqualToIgnoringNewLines(home + "}],'missing':[]}");
+    assertThat(visitor.get("/api/volumes/measured").body().replace('"', '\'')).isEqualToIgnoringNewLines(home
+        + ",'size':2048,'changed':7},{'name':'shop_db','node':'m1','nodeName':'m1','status':'unused copy; its home is m2',"
+        + "'users':''}],'missing':['w1: it is down']}");
+  }
+
+  @Test
   void nodesComeWithTheirDiskSpace() throws Exception {
     Node.Builder full = TestObjects.node("m2", NodeRole.MANAGER).toBuilder();
     full.getDescriptionBuilder().getEngineBuilder().putLabels(DiskLabels.FREE, "0")

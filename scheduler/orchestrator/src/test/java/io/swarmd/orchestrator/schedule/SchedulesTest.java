@@ -7,7 +7,12 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.Team;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.access.Policy;
+import io.swarmd.model.log.PastTasks;
+import io.swarmd.model.service.Stack;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.orchestrator.LoopRig;
@@ -256,6 +261,18 @@ class SchedulesTest {
 
     assertThat(liveImages()).containsExactly("image:2");
     assertThat(rig.service(JOB).getUpdateStatus().getMessage()).isEqualTo("next run 2026-03-01T16:00Z");
+  }
+
+  @Test
+  void tasksNameTheTeamThatMayReadTheirLogsLater() {
+    rig.given(Policy.EXTENSION, new Policy(AccessPolicy.newBuilder().addTeams(Team.newBuilder().setName("blue").addStacks("shop"))
+        .build()).toResource(Optional.empty()));
+    given(labelled(nightly(), Stack.LABEL, "shop"));
+    rig.pass(Duration.ofHours(16));
+    end(TaskState.FAILED);
+
+    assertThat(rig.tasks(JOB)).extracting(task -> task.getAnnotations().getLabelsOrDefault(PastTasks.TEAM, ""))
+        .containsExactly("blue", "blue");
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.swarmd.api.LogsGrpc;
 import io.swarmd.api.WatchGrpc;
 import io.swarmd.api.v1.AccessGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
+import io.swarmd.api.v1.LocalVolumesGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.UsageGrpc;
 import io.swarmd.api.v1.User;
@@ -83,6 +84,12 @@ public record Managers(Supplier<Channel> channel) {
   /** Images of nodes. The deadline is long, as a node may have to save an image first. Only managers of swarmd have this service. */
   public ImagesGrpc.ImagesBlockingStub images() {
     return ImagesGrpc.newBlockingStub(channel.get()).withDeadlineAfter(IMAGE_MINUTES, TimeUnit.MINUTES)
+        .withMaxInboundMessageSize(Integer.MAX_VALUE);
+  }
+
+  /** Only managers of swarmd have this service. They wait for all nodes, so the deadline is longer. */
+  public LocalVolumesGrpc.LocalVolumesBlockingStub localVolumes() {
+    return LocalVolumesGrpc.newBlockingStub(channel.get()).withDeadlineAfter(2 * SECONDS, TimeUnit.SECONDS)
         .withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 

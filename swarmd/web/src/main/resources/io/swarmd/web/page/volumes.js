@@ -1,7 +1,8 @@
-// Cluster volumes: their state, why they wait, and who uses them.
+// Local volumes, and cluster volumes with their state, why they wait, and who uses them.
 
 import {cells, list, make, show, table} from './dom.js';
 import {facts, nodeName} from './facts.js';
+import {localVolumes} from './local.js';
 import {swarm} from './swarm.js';
 import {ago, byName, memory} from './words.js';
 
@@ -19,11 +20,14 @@ function status(volume) {
 
 export function volumes() {
   const {element, body} = table(...COLUMNS);
-  const nothing = make('p', {class: 'nothing'}, 'There is no such volume. Volumes of single nodes are not shown.');
+  const nothing = make('p', {class: 'nothing'}, 'There is no such volume.');
+  const local = localVolumes();
   return {
     title: 'Volumes',
-    element: make('article', {}, make('h1', {}, 'Cluster volumes'), element, nothing),
+    element: make('article', {}, make('h1', {}, 'Volumes'), make('h2', {}, 'Local volumes'), local.element,
+      make('h2', {}, 'Cluster volumes'), element, nothing),
     update(search) {
+      local.update(search);
       const shown = [...swarm.volumes.values()].sort(byName).filter(volume =>
         [volume.name, volume.group, volume.driver, volume.state].some(text => text?.toLowerCase().includes(search)));
       list(body, shown, volume => volume.id, () => make('tr'), (row, volume) => cells(row, COLUMNS, [volume.name,

@@ -1,0 +1,39 @@
+package io.swarmd.model.volume;
+
+import io.swarmd.api.v1.LocalVolume;
+import io.swarmd.api.v1.VolumeCopy;
+import io.swarmd.api.v1.VolumeUser;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** A local volume on one node, as {@code volume ls} and the web UI list it. Pure. */
+public record LocalVolumeRow(LocalVolume volume, VolumeCopy copy) {
+
+  /** Returns a row for each node that has the volume. The home comes first, also if its node reports no volume. */
+  public static List<LocalVolumeRow> of(LocalVolume volume) {
+    List<LocalVolumeRow> rows = new ArrayList<>(volume.getCopiesList().stream().map(copy -> new LocalVolumeRow(volume, copy))
+        .sorted(Comparator.comparing(LocalVolumeRow::isBesideHome)).toList());
+    if (rows.stream().allMatch(LocalVolumeRow::isBesideHome)) {
+      rows.addFirst(new LocalVolumeRow(volume,
+          VolumeCopy.newBuilder().setNodeId(volume.getNodeId()).setNodeName(volume.getNodeName()).build()));
+    }
+    return rows;
+  }
+
+  private boolean isBesideHome() {
+    return !volume.getNodeId().isEmpty() && !volume.getNodeId().equals(copy.getNodeId());
+  }
+
+  /** The names of the services that use this copy. */
+  public String users() {
+    return volume.getUsersList().stream().filter(user -> !isBesideHome()
+            && (volume.getHasHome() || copy.getNodeId().isEmpty() || user.getNodeIdsList().contains(copy.getNodeId())))
+        .map(VolumeUser::getServiceName).collect(Collectors.joining(", "));
+  }
+
+  public String status() {
+    return isBesideHome() ? "unused copy; its home is " + volume.getNodeName() : volume.getState();
+  }
+}
