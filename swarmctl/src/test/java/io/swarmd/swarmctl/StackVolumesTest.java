@@ -151,6 +151,19 @@ class StackVolumesTest {
   }
 
   @Test
+  void dataThatComposeWroteAfterAnEarlierDeployIsNoticed() throws IOException {
+    volume("shop_data").setHasHome(true);
+    copy("shop_data", "w1").setMeasured(true).setSize(1).setChangedSeconds(2);
+    assertThat(deploy(DB)).isZero();
+    assertThat(made).containsExactly(HomeGroup.newBuilder().addNames("shop_data").setNodeId("w1").build());
+
+    home("shop_data", "m1");
+    copy("shop_data", "m1").setMeasured(true).setChangedSeconds(1);
+    assertThat(deploy(DB)).isZero();
+    assertThat(line.err).contains("volume shop_data has its home on m1, but another copy is newer");
+  }
+
+  @Test
   void containersOfComposeStopTheDeploy() throws IOException {
     copy("shop_data", "m1").addContainers("shop-db-1").setComposeProject("shop");
     refused(DB, "in use on m1 by the container shop-db-1", "docker compose down");

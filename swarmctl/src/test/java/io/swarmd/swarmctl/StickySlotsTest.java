@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeSpec.Availability;
+import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
@@ -70,6 +71,20 @@ class StickySlotsTest {
         line.control.nodes.set(0, node.build());
       }
     };
+  }
+
+  @Test
+  void slotIsGivenToTheMachineThatJoinedAgain() {
+    swarm("true");
+    task("", "", TaskState.PENDING, WAITS);
+    Node.Builder old = line.control.nodes.removeFirst().toBuilder();
+    line.control.nodes.add(old.clone().setId("again-id").build());
+    old.getStatusBuilder().setState(NodeStatus.State.DOWN);
+    line.control.nodes.add(old.build());
+
+    assertThat(line.shows("service", "home", "-f", "db.1", "a")).isEqualTo("db.1 has its home on a\n");
+    assertThat(((UpdateResourceRequest) line.control.changes.getLast()).getAnnotations().getLabelsMap())
+        .containsEntry("node", "again-id").containsKey("forgotten-at");
   }
 
   @Test

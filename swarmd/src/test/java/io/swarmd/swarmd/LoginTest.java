@@ -349,6 +349,21 @@ class LoginTest {
   }
 
   @Test
+  void aMembersVolumeGetsAHome() throws Exception {
+    login().orFail();
+    Path stack = Files.writeString(config.resolve("kept.yml"), """
+        services: {kept: {image: 'a:1', volumes: ['data:/data', /own], deploy: {replicas: 0}}}
+        volumes: {data: {}}
+        """);
+    assertThat(swarmctl("--context work stack deploy --resolve-image never -c " + stack + " shop").orFail())
+        .contains("Keeping volume shop_data on the node of its first task");
+    assertThat(swarmctl("--context work volume ls").orFail()).containsPattern("shop_data +shop_kept");
+    swarmctl("--context work service rm shop_kept").orFail();
+    swarmctl("--context work network rm shop_default").orFail();
+    assertThat(swarmctl("--context work volume forget --force shop_data").orFail()).contains("is forgotten");
+  }
+
+  @Test
   void aDeployThatIsRefusedChangesNothing() throws Exception {
     login().orFail();
     Path stack = Files.writeString(config.resolve("stack.yml"), """

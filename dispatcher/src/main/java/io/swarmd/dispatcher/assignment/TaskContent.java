@@ -46,6 +46,7 @@ final class TaskContent {
         && one.getWaitsForOthers() == other.getWaitsForOthers()
         && one.getTaskSet() == other.getTaskSet()
         && one.getCopyFromNodeId().equals(other.getCopyFromNodeId())
+        && one.getCopyMountsList().equals(other.getCopyMountsList())
         && one.hasRestarts() == other.hasRestarts() && one.getRestarts().equals(other.getRestarts());
   }
 

@@ -16,13 +16,19 @@ import io.swarmd.api.v1.ToTask;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Timer;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * Makes this manager's own calls to nodes, each over a new connection (dispatch sheet, 12.8). Like a gRPC call, a call ends when
@@ -32,6 +38,9 @@ public final class NodeRpc {
 
   /** Names scheduled commands in the log. */
   static final String SCHEDULE = "the schedule";
+
+  /** A manager has a thousand calls to nodes open at most. */
+  private static final int AT_ONCE = 100;
 
   private final EventLoop loop;
   private final Connections connections;
@@ -60,6 +69,28 @@ public final class NodeRpc {
         throw (status.isOk() ? Status.UNAVAILABLE.withDescription("the node gave no answer") : status).asRuntimeException();
       }
       return ByteString.copyFrom(output);
+    });
+  }
+
+  /**
+   * Makes a call for each node, a hundred at a time, and returns the results by node.
+   *
+   * @param call turns its failure into a result
+   */
+  public static <T> CompletableFuture<Map<String, T>> callEach(Collection<String> nodeIds,
+      Function<String, CompletableFuture<T>> call) {
+    Map<String, T> results = Collections.synchronizedMap(new LinkedHashMap<>());
+    Queue<String> waiting = new ConcurrentLinkedQueue<>(nodeIds);
+    return CompletableFuture.allOf(IntStream.range(0, Math.min(AT_ONCE, nodeIds.size()))
+        .mapToObj(_ -> callNext(waiting, call, results)).toArray(CompletableFuture[]::new)).thenApply(_ -> results);
+  }
+
+  private static <T> CompletableFuture<Void> callNext(Queue<String> waiting, Function<String, CompletableFuture<T>> call,
+      Map<String, T> results) {
+    String nodeId = waiting.poll();
+    return nodeId == null ? CompletableFuture.completedFuture(null) : call.apply(nodeId).thenCompose(result -> {
+      results.put(nodeId, result);
+      return callNext(waiting, call, results);
     });
   }
 

@@ -32,6 +32,7 @@ class TaskContentTest {
   private static void set(Message.Builder builder, FieldDescriptor field) {
     Object value = switch (field.getJavaType()) {
       case STRING -> "x";
+      case INT -> 7;
       case LONG -> 7L;
       case BOOLEAN -> true;
       case ENUM -> field.getEnumType().getValues().getLast();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
+import io.swarmd.api.Resource;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.SlotVolume;
@@ -14,9 +15,12 @@ import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.StoreFixture;
+import io.swarmd.store.state.StoreState;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class VolumeMovesServiceTest {
@@ -63,6 +67,24 @@ class VolumeMovesServiceTest {
     store.commit(node("old", NodeStatus.State.READY), node("new", NodeStatus.State.READY), SlotHome.EXTENSION);
     setHome("old");
     return asked(task(), 0);
+  }
+
+  @Test
+  void oldCopyOfAVolumeGoesOnlyWhileItsHomeHasTheSameData() {
+    Node.Builder other = Node.newBuilder().setId("other");
+    other.getStatusBuilder().setState(NodeStatus.State.READY);
+    VolumeHome home = VolumeHome.undecided("data").on(other.build());
+    Resource stored = home.resource(Optional.empty());
+    SlotVolume copy = SlotVolume.newBuilder().setName("data").setDataId(VolumeHome.dataId(stored)).build();
+    StoreState state = StoreState.of(other.build(), VolumeHome.EXTENSION, stored);
+    Task.Builder user = Task.newBuilder().setId("user").setServiceId("any").setNodeId("here");
+    user.getSpecBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.Type.VOLUME).setSource("data");
+
+    assertThat(VolumeMovesService.isStoredElsewhere(copy, "here", state)).isTrue();
+    assertThat(VolumeMovesService.isStoredElsewhere(copy, "other", state)).isFalse();
+    assertThat(VolumeMovesService.isStoredElsewhere(copy, "here", state.with(user.build()))).isFalse();
+    assertThat(VolumeMovesService.isStoredElsewhere(copy, "here",
+        state.with(home.forgotten(stored).on(other.build()).resource(Optional.of(stored))))).isFalse();
   }
 
   @Test

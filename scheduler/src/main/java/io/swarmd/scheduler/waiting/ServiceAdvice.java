@@ -49,6 +49,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.home.Homes;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -182,7 +183,7 @@ final class ServiceAdvice {
       able = passing;
     }
     List<Node> left = able;
-    return ofResources(Available.reservedBy(task), left).or(() -> ofFolders(task, left));
+    return ofResources(Available.reservedBy(task), left).or(() -> ofFolders(asking, left, view));
   }
 
   private static String ofRule(NodeRule rule, List<Node> failing) {
@@ -221,11 +222,12 @@ final class ServiceAdvice {
   }
 
   /** Engines refuse to mount a folder that their machine does not have. */
-  private static Optional<String> ofFolders(TaskSpec task, List<Node> nodes) {
+  private static Optional<String> ofFolders(Task task, List<Node> nodes, StoreView view) {
     Predicate<Mount> isMade = mount -> EVERYWHERE.stream()
         .noneMatch(folder -> mount.getSource().equals("/") || (mount.getSource() + "/").startsWith(folder + "/"));
-    return nodes.size() < 2 ? Optional.empty() : task.getContainer().getMountsList().stream()
+    return nodes.size() < 2 ? Optional.empty() : task.getSpec().getContainer().getMountsList().stream()
         .filter(mount -> mount.getType() == Mount.Type.BIND && !mount.getBindOptions().getCreatemountpoint())
+        .filter(mount -> Homes.of(task, mount, view).isEmpty())
         .filter(isMade).findFirst().map(mount -> "have " + mount.getSource() + " on all " + nodes.size()
             + " nodes that may run this, or choose one (--constraint node.hostname==NAME): a mount takes the folder of the"
             + " machine where the task runs");

@@ -2,6 +2,8 @@ package io.swarmd.scheduler.sticky;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.model.sticky.SlotHome;
@@ -14,6 +16,23 @@ import org.junit.jupiter.api.Test;
 class StickyTasksTest {
 
   private static final Task PLAIN = Task.newBuilder().setId("t").setServiceId("db").setSlot(1).build();
+
+  @Test
+  void taskNamesTheNewNodeThatHasTheNameOfItsHome() {
+    Node.Builder old = Node.newBuilder().setId("old");
+    old.getDescriptionBuilder().setHostname("w1");
+    Node again = old.clone().setId("again").build();
+    old.getStatusBuilder().setState(NodeStatus.State.DOWN);
+    Task.Builder task = Task.newBuilder().setId("t").setServiceId("db-id").setSlot(1);
+    task.getServiceAnnotationsBuilder().setName("db");
+    StoreState state = StoreState.of(old.build(), SlotHome.EXTENSION,
+        SlotHome.on(old.build(), "db-id", 1).resource(Optional.empty()));
+    String waits = "waits for w1, which has its data: it is down";
+
+    assertThat(Destination.of(task.build(), Sticky.STAY, state)).isEqualTo(new Destination.Absent("old", waits));
+    assertThat(Destination.of(task.build(), Sticky.STAY, state.with(again))).isEqualTo(new Destination.Absent("old",
+        waits + "; another node has that name now: if it has the data, run \"swarmctl service home db.1 w1\""));
+  }
 
   @Test
   void withoutTheLabelATaskNeedsNoNodeThatCopies() {

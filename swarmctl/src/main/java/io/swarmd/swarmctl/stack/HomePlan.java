@@ -37,7 +37,7 @@ final class HomePlan {
   /**
    * Volumes that need one node.
    *
-   * @param fresh those that have no node yet
+   * @param fresh those that get a home, or a node
    * @param users the names of the services that mount them
    * @param nodeId empty if any node will do
    */
@@ -203,7 +203,8 @@ final class HomePlan {
       checkHome(volume);
     });
     Set<String> homes = Set.copyOf(places.keySet());
-    group.stream().filter(volume -> !volume.getHasHome())
+    // A home without a node lets services start anywhere, as a user may have asked for. Once they are gone it says nothing.
+    group.stream().filter(volume -> !volume.getHasHome() || volume.getNodeId().isEmpty() && volume.getUsersCount() == 0)
         .forEach(volume -> find(volume, users, homes).ifPresent(node -> places.putIfAbsent(node, volume)));
     if (places.size() > 1) {
       refusals.add(String.join(" and ", users.stream().map(HomePlan::name).toList()) + " would need " + places.entrySet().stream()
@@ -223,7 +224,8 @@ final class HomePlan {
     }
     users.forEach(spec -> group.forEach(volume -> warnOfWriters(spec, volume)));
     groups.add(new Group(group.stream().filter(LocalVolume::getOwned).map(LocalVolume::getName).toList(),
-        group.stream().filter(volume -> volume.getOwned() && volume.getNodeId().isEmpty()).map(LocalVolume::getName).toList(),
+        group.stream().filter(volume -> volume.getOwned() && volume.getNodeId().isEmpty()
+            && (!volume.getHasHome() || !nodeId.isEmpty() || users.size() > 1)).map(LocalVolume::getName).toList(),
         users.stream().map(HomePlan::name).toList(), nodeId, nodeId.isEmpty() ? "" : nodeName(nodeId)));
   }
 
@@ -253,7 +255,18 @@ final class HomePlan {
         && answer.getUnaskedList().stream().noneMatch(unasked -> unasked.getNodeId().equals(volume.getNodeId()))) {
       refusals.add(what(volume) + " is not on its home " + volume.getNodeName() + ", but on " + copies(volume) + ": "
           + choose(volume) + ", or delete it by \"swarmctl volume rm " + volume.getName() + "\"");
+    } else if (volume.getUsersCount() == 0 && volume.getCopiesCount() > 1) {
+      // Compose may have run the project on another machine since the stack was removed.
+      measured.apply(volume.getName()).filter(HomePlan::hasNewerCopy).ifPresent(sized -> warnings.add(what(volume)
+          + " has its home on " + volume.getNodeName() + ", but another copy is newer. It is on " + LocalVolumes.copies(sized)
+          + ": to use that, stop its services and " + choose(volume)));
     }
+  }
+
+  private static boolean hasNewerCopy(LocalVolume volume) {
+    return volume.getCopiesList().stream().filter(copy -> copy.getMeasured() && copy.getNodeId().equals(volume.getNodeId()))
+        .anyMatch(home -> volume.getCopiesList().stream()
+            .anyMatch(other -> other.getSize() > 0 && other.getChangedSeconds() > home.getChangedSeconds()));
   }
 
   private String copies(LocalVolume volume) {

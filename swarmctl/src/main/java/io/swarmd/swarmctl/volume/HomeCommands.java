@@ -9,6 +9,7 @@ import io.swarmd.api.v1.RemoveLocalVolumeRequest;
 import io.swarmd.api.v1.SetHomeRequest;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.release.Need;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.volume.LocalVolumeRow;
 import io.swarmd.swarmctl.command.ArgumentRule;
@@ -21,6 +22,7 @@ import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.lookup.Lookup;
 import io.swarmd.swarmctl.lookup.Objects;
+import io.swarmd.swarmctl.service.LeaderRelease;
 import io.swarmd.swarmctl.text.Columns;
 import java.time.Instant;
 import java.util.List;
@@ -95,6 +97,7 @@ public final class HomeCommands {
   }
 
   private static void setHome(Invocation in) {
+    LeaderRelease.check(in, Need.VOLUME_HOMES);
     String name = in.arguments().getFirst();
     Node node = node(in, in.arguments().getLast());
     LocalVolume volume = LocalVolumes.measured(in, name).orElse(LocalVolume.getDefaultInstance());
@@ -127,6 +130,7 @@ public final class HomeCommands {
   }
 
   static void remove(Invocation in, LocalVolume volume) {
+    LeaderRelease.check(in, Need.VOLUME_HOMES);
     String nodeId = in.given(NODE.name()) ? node(in, in.text(NODE.name())).getId() : "";
     LocalVolume going = volume.toBuilder().clearCopies().addAllCopies(volume.getCopiesList().stream()
         .filter(copy -> nodeId.isEmpty() || copy.getNodeId().equals(nodeId)).toList()).build();

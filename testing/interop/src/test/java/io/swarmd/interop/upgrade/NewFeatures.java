@@ -35,7 +35,7 @@ final class NewFeatures {
           + TASK,
       "service update undoneROUND --args /no/such/program");
 
-  private static final List<Feature> NEW = Stream.of(
+  private static final List<Feature> NEW = Stream.concat(Stream.of(
       "service create --name nightlyROUND --mode replicated-job --schedule @daily --image host --args true",
       "service run nightlyROUND",
       "service create --name scaledROUND --scale-cpu 70 --scale-max 2" + TASK,
@@ -53,7 +53,8 @@ final class NewFeatures {
       "network create --name safeROUND --driver overlay --opts encrypted=true",
       "volume create dataROUND --driver folders",
       "access apply FOLDER/access.yml",
-      "access off --force").map(command -> new Feature(Release.THIRD, command)).toList();
+      "access off --force").map(command -> new Feature(Release.THIRD, command)),
+      Stream.of(new Feature(Release.FOURTH, "volume home --force localROUND m1"))).toList();
 
   private final Path folder;
   private int round;
