@@ -23,6 +23,7 @@ import io.swarmd.model.release.Release;
 import io.swarmd.store.StoreException;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.StoreFixture;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -73,7 +74,7 @@ class UpgradeGateTest {
   }
 
   private static Message.Builder withSomeValue(Message.Builder object, FieldDescriptor field) {
-    return object.setField(field, switch (field.getJavaType()) {
+    Object value = switch (field.getJavaType()) {
       case BOOLEAN -> true;
       case LONG -> 1L;
       case INT -> 1;
@@ -82,7 +83,8 @@ class UpgradeGateTest {
       case ENUM -> field.getEnumType().getValues().getLast();
       default -> withSomeValue(object.newBuilderForField(field),
           field.getMessageType().getFields().stream().filter(inner -> !inner.isRepeated()).findFirst().orElseThrow()).build();
-    });
+    };
+    return object.setField(field, field.isRepeated() ? List.of(value) : value);
   }
 
   @ParameterizedTest

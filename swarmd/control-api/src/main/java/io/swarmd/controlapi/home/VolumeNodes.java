@@ -24,10 +24,11 @@ public interface VolumeNodes {
   /** Completes in a bounded time, with each node's answer by its id. A node that fails has the reason in it. */
   CompletableFuture<Map<String, NodeVolumes>> ask(List<String> nodeIds, LocalVolumesCall call);
 
-  /** The nodes that may have volumes, by name. */
+  /** The nodes that may have volumes, by name. A stock Docker Engine reports no executor. */
   static List<Node> withEngines(StoreView view) {
-    return view.all(Table.NODE).stream()
-        .filter(node -> node.hasDescription() && !NetworkCarrier.runsProcesses(node.getDescription()))
+    return view.all(Table.NODE).stream().filter(Node::hasDescription)
+        .filter(node -> node.getDescription().getEngine()
+            .getLabelsOrDefault(NetworkCarrier.EXECUTOR_LABEL, "docker").equals("docker"))
         .sorted(Comparator.comparing(NodeName::of)).toList();
   }
 
