@@ -85,7 +85,8 @@ final class TaskData {
   }
 
   private Destination fromHomes() {
-    List<DataHome> leaving = homes.stream().filter(home -> NodeFitness.losesTasks(node(home.nodeId()))).toList();
+    List<DataHome> leaving = homes.stream().filter(home -> NodeFitness.losesTasks(node(home.nodeId())) || isLeftBehind(home))
+        .toList();
     Optional<DataHome> stuck = leaving.stream().filter(home -> !mayLeave(home)).findFirst();
     if (stuck.isPresent()) {
       return absent(stuck.get());
@@ -106,6 +107,12 @@ final class TaskData {
     return NodeFitness.losesTasks(node(target))
         ? new Destination.Absent(target, Destination.waitsFor(NodeName.of(node(target), target), because, loss(node(target))))
         : new Destination.Home(target, because, copy);
+  }
+
+  /** A drain may end before a volume had a task to move with. It still follows those that went ahead and stay. */
+  private boolean isLeftBehind(DataHome home) {
+    return homes.stream().anyMatch(other -> other.nodeId().equals(movesTo(home)))
+        && !NodeFitness.losesTasks(node(movesTo(home)));
   }
 
   private static String movesTo(DataHome home) {

@@ -161,8 +161,16 @@ final class HomePlan {
     return most > 0 && most < spec.getReplicated().getReplicas();
   }
 
+  private boolean mountsNothingNew(ServiceSpec spec) {
+    return before(spec).filter(old -> VolumeNames.of(old).containsAll(VolumeNames.of(spec))).isPresent();
+  }
+
+  private static List<String> constraints(ServiceSpec spec) {
+    return spec.getTask().getPlacement().getConstraintsList();
+  }
+
   private static boolean allows(ServiceSpec spec, Node node) {
-    return Constraint.allMatch(Constraint.parseOrNone(spec.getTask().getPlacement().getConstraintsList()), node);
+    return Constraint.allMatch(Constraint.parseOrNone(constraints(spec)), node);
   }
 
   private static boolean allAllow(List<ServiceSpec> users, Node node) {
@@ -207,8 +215,11 @@ final class HomePlan {
     group.stream().filter(volume -> !volume.getHasHome() || volume.getNodeId().isEmpty() && volume.getUsersCount() == 0)
         .forEach(volume -> find(volume, users, homes).ifPresent(node -> places.putIfAbsent(node, volume)));
     if (places.size() > 1) {
-      refusals.add(String.join(" and ", users.stream().map(HomePlan::name).toList()) + " would need " + places.entrySet().stream()
-          .map(place -> what(place.getValue()) + " on " + nodeName(place.getKey())).collect(Collectors.joining(" and "))
+      // A move may be under way. It must not hold up a deploy that mounts nothing new.
+      boolean isNew = !group.stream().allMatch(LocalVolume::getHasHome) || !users.stream().allMatch(this::mountsNothingNew);
+      (isNew ? refusals : warnings).add(String.join(" and ", users.stream().map(HomePlan::name).toList()) + " would need "
+          + places.entrySet().stream()
+              .map(place -> what(place.getValue()) + " on " + nodeName(place.getKey())).collect(Collectors.joining(" and "))
           + ": bring the data to one node, by \"swarmctl node drain --move-data --to NODE\", or yourself and then"
           + " \"swarmctl volume home NAME NODE\"");
       return;
@@ -217,9 +228,8 @@ final class HomePlan {
     if (nodeId.isEmpty()) {
       checkCommonNode(group.getFirst(), users);
     } else {
-      users.stream().filter(spec -> homes.isEmpty() || before(spec).filter(was -> VolumeNames.of(was).containsAll(
-              VolumeNames.of(spec)) && was.getTask().getPlacement().getConstraintsList()
-              .equals(spec.getTask().getPlacement().getConstraintsList())).isEmpty())
+      users.stream().filter(spec -> homes.isEmpty() || !mountsNothingNew(spec)
+              || !constraints(before(spec).orElseThrow()).equals(constraints(spec)))
           .forEach(spec -> checkConstraints(spec, places.get(nodeId), nodeId));
     }
     users.forEach(spec -> group.forEach(volume -> warnOfWriters(spec, volume)));

@@ -133,6 +133,24 @@ class VolumeHomesTest {
   }
 
   @Test
+  void volumeThatHadNoTaskDuringTheDrainFollowsLater() {
+    start(1);
+    deploy(spec("db", "data"), spec("backup", "data", "dumps"));
+    String home = home("data");
+    update("backup", spec -> spec.getReplicatedBuilder().setReplicas(0));
+    setAvailability(home, Availability.DRAIN);
+    pass(WHILE);
+    move(home);
+    pass(WHILE);
+    assertThat(home("dumps")).isEqualTo(home).isNotEqualTo(home("data"));
+
+    setAvailability(home, Availability.ACTIVE);
+    update("backup", spec -> spec.getReplicatedBuilder().setReplicas(1));
+    pass(WHILE);
+    assertThat(running()).isEqualTo(Map.of("db", home("data"), "backup", home("dumps"))).doesNotContainValue(home);
+  }
+
+  @Test
   void stickySlotTakesItsVolumeAlongAndThoseThatShareItFollow() {
     start(1);
     ServiceSpec.Builder db = spec("db", "data");

@@ -106,12 +106,12 @@ class UpgradeGateTest {
     } else {
       store.commit(changed);
     }
-    assertThat(store.get(table, "x").hasField(added.field())).isFalse();
+    assertThat(store.get(table, "x").getAllFields().containsKey(added.field())).isFalse();
     assertThat(refusalAsManager(older)).isEmpty();
 
     store.commit(manager("m2", added.since()));
     store.commit(changed);
-    assertThat(store.get(table, "x").hasField(added.field())).isTrue();
+    assertThat(store.get(table, "x").getAllFields().containsKey(added.field())).isTrue();
     assertThat(refusalAsManager(older)).isPresent();
     assertThat(refusalAsManager(added.since())).isEmpty();
   }

@@ -143,8 +143,10 @@ public final class SlotHomes extends Reconciler<Slot> {
         Homes.copiedData(task, mount, view).isPresent() && Homes.of(task, mount, view)
             .map(home -> home.movesTo().isEmpty() ? mode == Sticky.MOVE : home.movesTo().equals(task.getNodeId()))
             .orElse(slotMoves));
+    boolean follows = !volumes.isEmpty()
+        && Homes.of(task, view).stream().anyMatch(home -> home.nodeId().equals(task.getNodeId()));
     // A source that was removed may have sent everything before.
-    if (!counts || view.get(Table.NODE, source).filter(node -> !NodeFitness.drained(node)).isPresent()) {
+    if (!counts || !follows && view.get(Table.NODE, source).filter(node -> !NodeFitness.drained(node)).isPresent()) {
       return Writes.desire(List.of(task), TaskState.SHUTDOWN);
     }
     Optional<Node> target = view.get(Table.NODE, task.getNodeId());
