@@ -100,9 +100,9 @@ class StackOrderTest {
 
   @Test
   void pruneLeavesAServiceWhoseProfileIsOff() throws IOException {
-    deployed("web: {image: host}\ndb: {image: host, profiles: [db]}\nold: {image: host}", "--profile", "db");
+    deployed("web: {image: host}\nmain.db: {image: host, profiles: [db]}\nold: {image: host}", "--profile", "db");
 
-    assertThat(line.shows(command("web: {image: host}\ndb: {image: host, profiles: [db]}", "--prune")).lines())
+    assertThat(line.shows(command("web: {image: host}\nmain.db: {image: host, profiles: [db]}", "--prune")).lines())
         .filteredOn(printed -> printed.startsWith("Removing")).containsExactly("Removing service shop_old");
   }
 

@@ -181,6 +181,7 @@ class StackDeployTest {
     deploy("back", file);
     assertThat(configs("back_web")).containsExactly("listen 80\nsite 4\n", "mounted 4");
     assertThat(deploy("back", "services: {web: {image: img}}")).as("its versions need them").doesNotContain("Removing");
+    assertThat(deploy("back", "services: {other: {image: img}}", "--prune", "--dry-run")).contains("Would remove config back_");
     assertThat(deploy("back", "services: {other: {image: img}}", "--prune")).contains("Removing config back_mount.mounted.");
   }
 

@@ -44,6 +44,18 @@ class StockEngineFiltersTest {
   }
 
   @Test
+  void packedFoldersGoWhereTheyAreUnpacked() {
+    Task.Builder task = Task.newBuilder();
+    assertThat(filter(NodeRules.FOLDERS, task.build())).isEmpty();
+    task.getServiceAnnotationsBuilder().putLabels("swarmd.unpack", "/conf");
+    Filter filter = filter(NodeRules.FOLDERS, task.build()).orElseThrow();
+
+    assertThat(filter.passes(host(true))).isTrue();
+    assertThat(filter.passes(host(false))).isFalse();
+    assertThat(filter(NodeRules.RELEASE, task.build())).as("an earlier swarmd would mount the packed data").isPresent();
+  }
+
+  @Test
   void blueGreenTasksGoWhereTheyCanRunWithoutTraffic() {
     Task.Builder task = Task.newBuilder();
     assertThat(filter(NodeRules.BLUE_GREEN, task.build())).isEmpty();

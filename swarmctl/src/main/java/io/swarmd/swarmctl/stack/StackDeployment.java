@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The steps of a deploy: it checks all of the stack, and only then builds images and stores objects. */
 final class StackDeployment {
@@ -104,6 +105,8 @@ final class StackDeployment {
       lines.addAll(preview.objects());
       lines.addAll(volumes.plan());
       lines.addAll(preview.services());
+      removed.forEach(service -> stored.services.remove(StoredStack.name(service)));
+      UnusedFiles.find(in, stored, wanted.services.values()).names().forEach(name -> lines.add("Would remove " + name));
       (lines.isEmpty() ? List.of("Nothing would change") : lines).forEach(in.out()::println);
       return;
     }
@@ -161,10 +164,9 @@ final class StackDeployment {
 
   /** A service whose profile is off is still in the files. */
   private List<Service> orphans() {
-    Set<String> inactive = project.inactiveServices().stream().map(key -> project.name() + "_" + key).collect(Collectors.toSet());
-    return stored.services.values().stream()
-        .filter(service -> !wanted.services.containsKey(StoredStack.name(service)) && !inactive.contains(StoredStack.name(service)))
-        .toList();
+    Set<String> inFiles = Stream.concat(wanted.services.keySet().stream(),
+        project.inactiveServices().stream().map(key -> ServiceTranslation.name(project, key))).collect(Collectors.toSet());
+    return stored.services.values().stream().filter(service -> !inFiles.contains(StoredStack.name(service))).toList();
   }
 
   /**

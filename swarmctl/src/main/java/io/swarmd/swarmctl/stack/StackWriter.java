@@ -22,7 +22,6 @@ import io.swarmd.api.UpdateSecretRequest;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.v1.CountSource;
-import io.swarmd.model.files.SentName;
 import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.label.LabelWarnings;
 import io.swarmd.model.scaling.Scaling;
@@ -34,12 +33,8 @@ import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.registry.DockerLogins;
 import io.swarmd.swarmctl.registry.Registry;
 import io.swarmd.swarmctl.service.ServiceCommands.ManagerWarnings;
-import io.swarmd.swarmctl.service.VersionCommands;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Makes the calls of a deploy, and prints a line for each. */
@@ -193,28 +188,14 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
     return with.build();
   }
 
-  /** Removes the configs and secrets of mounts that no service has any more, in no version that a rollback can reach. */
   void removeUnusedFiles() {
-    Map<String, Secret> secrets = new TreeMap<>(stored.secrets);
-    Map<String, Config> configs = new TreeMap<>(stored.configs);
-    secrets.values().removeIf(secret -> !SentName.isOf(secret.getSpec().getAnnotations()));
-    configs.values().removeIf(config -> !SentName.isOf(config.getSpec().getAnnotations()));
-    Consumer<ServiceSpec> spare = spec -> {
-      spec.getTask().getContainer().getSecretsList().forEach(secret -> secrets.remove(secret.getSecretName()));
-      spec.getTask().getContainer().getConfigsList().forEach(config -> configs.remove(config.getConfigName()));
-    };
-    stored.services.values().forEach(service -> List.of(service.getSpec(), service.getPreviousSpec()).forEach(spare));
     try {
-      for (Service service : stored.services.values()) {
-        if (!secrets.isEmpty() || !configs.isEmpty()) {
-          VersionCommands.versions(in, service).forEach(version -> spare.accept(version.getSpec()));
-        }
-      }
-      secrets.forEach((name, secret) -> {
+      UnusedFiles unused = UnusedFiles.find(in, stored, List.of());
+      unused.secrets().forEach((name, secret) -> {
         say("Removing secret " + name);
         in.control().removeSecret(RemoveSecretRequest.newBuilder().setSecretId(secret.getId()).build());
       });
-      configs.forEach((name, config) -> {
+      unused.configs().forEach((name, config) -> {
         say("Removing config " + name);
         in.control().removeConfig(RemoveConfigRequest.newBuilder().setConfigId(config.getId()).build());
       });

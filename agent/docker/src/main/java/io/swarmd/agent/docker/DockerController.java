@@ -480,6 +480,18 @@ final class DockerController implements TaskController {
       }
     }
 
+    /** Podman keeps the {@code noexec} of the node's {@code /run}, and Docker does not. Only Podman knows the option. */
+    private static void allowScripts(ObjectNode request, List<Mount> files) {
+      if (request.path("HostConfig").path("Binds") instanceof ArrayNode binds) {
+        for (int at = 0; at < binds.size(); at++) {
+          String bind = binds.get(at).asText();
+          if (files.stream().anyMatch(file -> bind.startsWith(file.getSource() + ":"))) {
+            binds.set(at, bind + ",exec");
+          }
+        }
+      }
+    }
+
     private Container create(ImagePull.LocalImage image) {
       List<Mount> files = wanted.files().isEmpty() ? List.of()
           : context.files().orElseThrow().make(wanted.task().getId(), wanted.mountedFiles());
@@ -490,6 +502,7 @@ final class DockerController implements TaskController {
         if (context.probing()) {
           ContainerProbe.disablePodmans(context.engine(), request, image.name());
           resolveHostGateway(request);
+          allowScripts(request, files);
         }
         context.engine().create(wanted.name(), request.put("Image", image.name()));
       } catch (EngineRefusal refused) {

@@ -25,7 +25,7 @@ final class Podman {
    * control groups, as Podman wants it.
    */
   private static final String SWITCHED_ON = """
-      mount -t tmpfs tmpfs /run
+      mount -t tmpfs -o noexec tmpfs /run
       mount -t tmpfs tmpfs /dev/shm
       mkdir -p /run/netns /run/lock /run/podman
       umount /sys/fs/cgroup/unified 2> /dev/null || true

@@ -259,6 +259,8 @@ class PodmanTest {
         "8085:80");
     only("reader");
     assertThat(swarm.in(FOUND, "reader", "cat /run/secrets/secret /etc/page").orFail()).isEqualTo("hiddenshown");
+    assertThat(swarm.in(FOUND, "reader", "cat /proc/mounts").orFail().lines().filter(mount -> mount.contains(" /etc/page ")))
+        .as("scripts can be run, although the node's /run forbids it").singleElement().asString().doesNotContain("noexec");
   }
 
   @Test

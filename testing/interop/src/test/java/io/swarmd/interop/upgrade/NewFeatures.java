@@ -54,7 +54,9 @@ final class NewFeatures {
       "volume create dataROUND --driver folders",
       "access apply FOLDER/access.yml",
       "access off --force").map(command -> new Feature(Release.THIRD, command)),
-      Stream.of(new Feature(Release.FOURTH, "volume home --force localROUND m1"))).toList();
+      Stream.of("volume home --force localROUND m1",
+          "service create --name folderROUND --replicas 0 --label swarmd.unpack=/conf" + TASK)
+          .map(command -> new Feature(Release.FOURTH, command))).toList();
 
   private final Path folder;
   private int round;

@@ -1,0 +1,44 @@
+package io.swarmd.swarmctl.stack;
+
+import io.swarmd.api.Config;
+import io.swarmd.api.Secret;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.files.SentName;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.service.VersionCommands;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The secrets and configs of mounts that no service of a stack has, in no version that a rollback can reach. By their names. */
+record UnusedFiles(Map<String, Secret> secrets, Map<String, Config> configs) {
+
+  /** @param coming specs that are not stored yet */
+  static UnusedFiles find(Invocation in, StoredStack stored, Collection<ServiceSpec> coming) {
+    UnusedFiles unused = new UnusedFiles(new TreeMap<>(stored.secrets), new TreeMap<>(stored.configs));
+    unused.secrets.values().removeIf(secret -> !SentName.isOf(secret.getSpec().getAnnotations()));
+    unused.configs.values().removeIf(config -> !SentName.isOf(config.getSpec().getAnnotations()));
+    coming.forEach(unused::spare);
+    stored.services.values().forEach(service -> List.of(service.getSpec(), service.getPreviousSpec()).forEach(unused::spare));
+    for (Service service : stored.services.values()) {
+      if (!unused.names().isEmpty()) {
+        VersionCommands.versions(in, service).forEach(version -> unused.spare(version.getSpec()));
+      }
+    }
+    return unused;
+  }
+
+  private void spare(ServiceSpec spec) {
+    spec.getTask().getContainer().getSecretsList().forEach(secret -> secrets.remove(secret.getSecretName()));
+    spec.getTask().getContainer().getConfigsList().forEach(config -> configs.remove(config.getConfigName()));
+  }
+
+  /** Each with its kind in front. */
+  List<String> names() {
+    return Stream.concat(secrets.keySet().stream().map("secret "::concat), configs.keySet().stream().map("config "::concat))
+        .toList();
+  }
+}
