@@ -137,7 +137,8 @@ class StackFilesTest {
     assertThat(container(web).getConfigs(0).getFile())
         .isEqualTo(FileTarget.newBuilder().setName("/run.sh").setUid("0").setGid("0").setMode(0755).build());
     assertThat(changes(CreateConfigRequest.class).getFirst().getSpec().getData().toStringUtf8()).isEqualTo("echo");
-    assertThat(web.getAnnotations().getLabelsMap().keySet()).as("stock Engines run it").noneMatch(key -> key.startsWith("swarmd"));
+    assertThat(web.getAnnotations().getLabelsMap().keySet()).as("stock Engines run it")
+        .noneMatch(key -> key.startsWith("swarmd"));
     assertThat(line.err).isEmpty();
   }
 

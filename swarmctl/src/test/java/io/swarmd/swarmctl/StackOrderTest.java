@@ -90,7 +90,8 @@ class StackOrderTest {
   void anUpdateIsRepeatedIfManagersWroteMeanwhile() throws IOException {
     deployed("web: {image: host}");
     line.control.refusal = Status.UNKNOWN.withDescription("update out of sequence");
-    line.control.refused = request -> request instanceof UpdateServiceRequest update && update.getServiceVersion().getIndex() != 7;
+    line.control.refused = request ->
+        request instanceof UpdateServiceRequest update && update.getServiceVersion().getIndex() != 7;
     line.control.onUpdateService = () -> line.control.services.replaceAll(service ->
         service.toBuilder().setMeta(Meta.newBuilder().setVersion(Version.newBuilder().setIndex(7))).build());
 

@@ -116,9 +116,10 @@ public final class VersionCommands {
     ContainerSpec then = version.getTask().getContainer();
     in.warn(Stream.concat(
         then.getSecretsList().stream().filter(secret -> !now.getSecretsList().contains(secret))
-            .map(secret -> "secret " + secret.getSecretName() + " keeps its present data: a rollback brings no older secret back"),
+            .map(secret -> "secret " + secret.getSecretName() + " keeps its present data: older secrets are not kept"),
         then.getConfigsList().stream().filter(config -> !now.getConfigsList().contains(config))
-            .map(config -> "config " + config.getConfigName() + " keeps its present data: that of the version is gone")).toList());
+            .map(config -> "config " + config.getConfigName() + " keeps its present data: that of the version is gone"))
+        .toList());
   }
 
   private static ServiceVersion find(List<ServiceVersion> versions, String number) {

@@ -87,7 +87,8 @@ record DeployPreview(StackSpecs wanted, StoredStack stored, Set<String> sameSecr
         .map(other -> other.name(next.getAnnotations())).filter(restarted::contains).findFirst();
     if (followed.isPresent()) {
       restarted.add(name);
-      return Optional.of("Would restart service " + name + " after " + followed.get() + (changes.isEmpty() ? "" : ": " + changes));
+      return Optional.of("Would restart service " + name + " after " + followed.get()
+          + (changes.isEmpty() ? "" : ": " + changes));
     }
     return changes.isEmpty() ? Optional.empty() : Optional.of(update + ": " + changes);
   }

@@ -42,7 +42,8 @@ public final class StackCommands {
   static final Flag ENV_FILES = Flag.list("--env-file", "files of variables, in place of .env");
 
   static final Flag PRUNE = Flag.toggle("--prune", "remove services that the files no longer have");
-  static final Flag DRY_RUN = Flag.toggle("--dry-run", "print what would be made, changed, restarted and removed; change nothing");
+  static final Flag DRY_RUN =
+      Flag.toggle("--dry-run", "print what would be made, changed, restarted and removed; change nothing");
   static final Flag SEND_FILES =
       Flag.toggle("--send-files", "also send the read-only files that running services mount from their nodes");
   static final Flag KEEP_DATA =

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Writes packed folders (compose files sheet, 10). Users choose their names and links, and the agent is root. So it writes only
+ * Writes packed folders (compose-files sheet, 10). Users choose their names and links, and the agent is root. So it writes only
  * new files, and only where no container can reach them yet.
  */
 final class Unpacking {

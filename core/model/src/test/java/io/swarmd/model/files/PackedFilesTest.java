@@ -67,6 +67,7 @@ class PackedFilesTest {
 
     assertThat(name).hasSize(64).matches("shop_mount\\.[\\w-]+my-nginx\\.conf\\.[0-9a-f]{8}");
     assertThat(SentName.isOf(Annotations.newBuilder().setName(name).putLabels(Stack.LABEL, "shop").build())).isTrue();
-    assertThat(SentName.isOf(Annotations.newBuilder().setName("shop_mount.conf").putLabels(Stack.LABEL, "shop").build())).isFalse();
+    assertThat(SentName.isOf(Annotations.newBuilder().setName("shop_mount.conf").putLabels(Stack.LABEL, "shop").build()))
+        .isFalse();
   }
 }

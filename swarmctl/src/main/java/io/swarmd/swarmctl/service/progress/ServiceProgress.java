@@ -54,7 +54,8 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
       return ServiceMode.of(service) == ServiceMode.GLOBAL || ServiceMode.of(service) == ServiceMode.GLOBAL_JOB;
     }
     List<Task> ofRun = current.stream()
-        .filter(task -> !service.hasJobStatus() || task.getJobIteration().equals(service.getJobStatus().getJobIteration())).toList();
+        .filter(task -> !service.hasJobStatus() || task.getJobIteration().equals(service.getJobStatus().getJobIteration()))
+        .toList();
     RestartPolicy restart = service.getSpec().getTask().getRestart();
     boolean isEndless = restart.getMaxAttempts() == 0 || restart.hasWindow();
     return ofRun.stream().anyMatch(task -> TaskStates.wanted(task) && !task.getWaitsForOthers()
