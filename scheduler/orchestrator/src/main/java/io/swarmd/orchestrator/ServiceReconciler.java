@@ -144,7 +144,7 @@ final class ServiceReconciler {
         }
       }
     });
-    updates.show(service, kept, drift(service, view), now);
+    updates.show(service, kept, drift(service, view), view, now);
   }
 
   private ReplicatedPlan plan(Service service, long replicas, Collection<Task> tasks, StoreView view) {
@@ -164,7 +164,7 @@ final class ServiceReconciler {
         launch(Slot.onNode(id, node), Writes.desire(stopping, TaskState.SHUTDOWN)));
     LinkedHashMap<Slot, List<Task>> kept = new LinkedHashMap<>();
     plan.update().forEach((node, standing) -> kept.put(Slot.onNode(id, node), standing));
-    updates.show(service, kept, drift(service, view), now);
+    updates.show(service, kept, drift(service, view), view, now);
   }
 
   private void fill(Service service, long set, List<Slot> empty, StoreView view, Instant now) {

@@ -99,6 +99,55 @@ class UpdateWithRefusingNodesTest {
     assertThat(rig.service("s").getUpdateStatus().getMessage()).endsWith("not started for 10 minutes: no networks");
   }
 
+  private void givenReplicasWhoseFirstNewTaskHasNoNode(UpdateOrder order) {
+    Service.Builder service = global("s").toBuilder();
+    service.getSpecBuilder().setUpdate(UpdateConfig.newBuilder().setParallelism(1).setOrder(order))
+        .getReplicatedBuilder().setReplicas(3);
+    rig.given(service.build(), node("n2"));
+    for (int slot = 1; slot <= 3; slot++) {
+      rig.given(running(service.build(), "t" + slot, slot, "n2"));
+    }
+    rig.start().settle();
+    rig.update(Table.SERVICE, "s", stored -> withImage(stored, "image:2")).settle();
+    if (order == UpdateOrder.STOP_FIRST) {
+      rig.report("t1", TaskState.SHUTDOWN).settle();
+    }
+    rig.wanted("s").stream().filter(TaskStates::unassigned)
+        .forEach(task -> rig.update(Table.TASK, task.getId(), UpdateWithRefusingNodesTest::refused).settle());
+    rig.pass(Duration.ofSeconds(20));
+  }
+
+  @ParameterizedTest
+  @EnumSource(value = UpdateOrder.class, names = {"STOP_FIRST", "START_FIRST"})
+  void aNewLeaderStopsNoMoreTasksAndFailsTheUpdate(UpdateOrder order) {
+    givenReplicasWhoseFirstNewTaskHasNoNode(order);
+
+    rig.start().settle().pass(Duration.ofMinutes(9));
+
+    assertThat(rig.task("t1").getDesiredState())
+        .isEqualTo(order == UpdateOrder.START_FIRST ? TaskState.RUNNING : TaskState.SHUTDOWN);
+    assertThat(updated()).isEqualTo(1);
+    assertThat(rig.service("s").getUpdateStatus().getState()).isEqualTo(UpdateState.UPDATING);
+    rig.pass(Duration.ofMinutes(1));
+    assertThat(rig.service("s").getUpdateStatus().getState()).isEqualTo(UpdateState.PAUSED);
+  }
+
+  @ParameterizedTest
+  @EnumSource(value = UpdateOrder.class, names = {"STOP_FIRST", "START_FIRST"})
+  void aNewLeaderCompletesTheUpdateOnceTheTaskRuns(UpdateOrder order) {
+    givenReplicasWhoseFirstNewTaskHasNoNode(order);
+    rig.start().settle();
+
+    for (int rounds = 0; rounds < 20; rounds++) {
+      act(false);
+      rig.pass(Duration.ofSeconds(1));
+    }
+
+    assertThat(rig.wanted("s")).hasSize(3);
+    assertThat(updated()).isEqualTo(3);
+    assertThat(rig.service("s").getUpdateStatus().getState()).isEqualTo(UpdateState.COMPLETED);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"", "waiting for volume data: no driver"})
   void aTaskThatIsPreparedForLongFailsTheUpdateOnlyIfItReportsAnObstacle(String obstacle) {

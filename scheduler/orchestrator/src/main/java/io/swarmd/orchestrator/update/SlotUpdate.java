@@ -99,6 +99,13 @@ public final class SlotUpdate {
   }
 
   private void keep(RollingUpdate update, Slot slot, UpdateStep.Keep keep, StoreView before, Instant decided) {
+    // A new leader finds a start-first update half done. The old task must go on until the new one runs.
+    if (update.startsFirst() && UpdateStep.released(keep.kept()) && TaskStates.observed(keep.kept()) < TaskState.RUNNING_VALUE
+        && keep.others().size() == 1 && TaskStates.observed(keep.others().getFirst()) == TaskState.RUNNING_VALUE
+        && keep.younger(Slots.tasks(slot, before)).isEmpty()) {
+      launched(update, slot, keep.kept(), keep.others(), List.of(), true, before, decided, decided);
+      return;
+    }
     List<Unit.Write> writes = new ArrayList<>(Writes.desire(keep.older(), TaskState.SHUTDOWN));
     writes.addAll(Writes.giveWay(keep.younger(Slots.tasks(slot, before))));
     launch(slot, writes, (view, now) -> {

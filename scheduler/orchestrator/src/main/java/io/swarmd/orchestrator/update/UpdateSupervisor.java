@@ -80,7 +80,18 @@ public final class UpdateSupervisor {
    *
    * @param slots the tasks that decide the state of each slot, in the order in which to update them
    */
+  public void show(Service service, SequencedMap<Slot, List<Task>> slots, TaskDrift drift, StoreView view, Instant now) {
+    show(service, slots, drift, task -> hasReplacedAWorkingTask(task, drift, view), now);
+  }
+
+  /** @deprecated a new leader does not wait for tasks that no node takes: pass the view */
+  @Deprecated
   public void show(Service service, SequencedMap<Slot, List<Task>> slots, TaskDrift drift, Instant now) {
+    show(service, slots, drift, _ -> false, now);
+  }
+
+  private void show(Service service, SequencedMap<Slot, List<Task>> slots, TaskDrift drift, Predicate<Task> needed,
+      Instant now) {
     String id = service.getId();
     boolean isInherited = inherited.remove(id);
     if (!service.getRollout().getTrial().getFailure().isEmpty()) {
@@ -105,7 +116,7 @@ public final class UpdateSupervisor {
     }
     List<Task> earlier = isInherited ? madeEarlier(service, slots.values(), drift) : List.of();
     if (!earlier.isEmpty()) {
-      goOn(service, earlier, dirty, now);
+      goOn(service, earlier, needed, dirty, now);
       return;
     }
     if (dirty.isEmpty()) {
@@ -128,18 +139,34 @@ public final class UpdateSupervisor {
         .filter(task -> !TaskTime.made(task).isBefore(start)).toList();
   }
 
-  /** Monitors these tasks anew. Otherwise a change of the leader would let a broken version pass. */
-  private void goOn(Service service, List<Task> earlier, List<Slot> dirty, Instant now) {
+  /** Whether the update stopped a task for this one. Others fill a new slot, or follow a task that failed or lost its node. */
+  private static boolean hasReplacedAWorkingTask(Task task, TaskDrift drift, StoreView view) {
+    return Slots.tasks(Slot.of(task), view).stream().filter(other -> TaskTime.made(other).isBefore(TaskTime.made(task)))
+        .max(TaskTime.FIRST_MADE_FIRST).filter(drift::dirty)
+        .filter(old -> !old.getNodeId().isEmpty() && !Slots.lostItsNode(old, view))
+        .filter(old -> old.getStatus().getState() != TaskState.FAILED && old.getStatus().getState() != TaskState.REJECTED)
+        // The task of a global service has its node even if that never took it.
+        .filter(old -> old.getSlot() != 0 || old.getStatus().hasContainer()).isPresent();
+  }
+
+  /**
+   * Monitors these tasks anew. Otherwise a change of the leader would let a broken version pass.
+   *
+   * @param needed whether the update waits for a task although no node takes it
+   */
+  private void goOn(Service service, List<Task> earlier, Predicate<Task> needed, List<Slot> dirty, Instant now) {
     RollingUpdate update = new RollingUpdate(service, dirty, earlier.size(), now);
     updates.put(service.getId(), update);
     for (Task task : earlier) {
-      made(update, Slot.of(task), new Stage.Awaiting(task.getId(), true));
+      boolean spare = TaskStates.observed(task) == TaskState.RUNNING_VALUE || !needed.test(task);
+      made(update, Slot.of(task), new Stage.Awaiting(task.getId(), spare));
       if (TaskStates.observed(task) == TaskState.RUNNING_VALUE) {
         update.tally().started(task.getId(), now);
       }
-      if (TaskStates.observed(task) == TaskState.RUNNING_VALUE || refused(task)) {
+      if (TaskStates.observed(task) == TaskState.RUNNING_VALUE || spare && refused(task)) {
         update.done(Slot.of(task));
       }
+      watchStall(update, Slot.of(task), task, now);
     }
     takeTurns(update);
     if (update.exhausted()) {
