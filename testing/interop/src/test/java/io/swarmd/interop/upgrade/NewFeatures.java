@@ -55,6 +55,8 @@ final class NewFeatures {
       "access apply FOLDER/access.yml",
       "access off --force").map(command -> new Feature(Release.THIRD, command)),
       Stream.of("volume home --force localROUND m1",
+          "service create --name zonedROUND --replicas 0 --label swarm.cronjob.enable=true --label swarm.cronjob.schedule=@daily"
+              + " --label swarmd.schedule.zone=Asia/Tokyo" + TASK,
           "service create --name folderROUND --replicas 0 --label swarmd.unpack=/conf" + TASK)
           .map(command -> new Feature(Release.FOURTH, command))).toList();
 
