@@ -40,6 +40,8 @@ public final class DrainedVolumes {
   private final MoveHomesRequest.Builder request;
   private final List<String> notes = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
+  /** Folders and the like, and the volumes that their services mount too. */
+  private final List<String> staying = new ArrayList<>();
   /** The last line printed for each volume that moves. */
   private final Map<String, String> said = new TreeMap<>();
 
@@ -67,7 +69,7 @@ public final class DrainedVolumes {
         .collect(Collectors.toMap(Service::getId, service -> Sticky.of(service.getSpec())));
     Function<VolumeUser, Sticky> mode = user -> modes.getOrDefault(user.getServiceId(), Sticky.OFF);
     String name = NodeName.of(node);
-    List<String> needed = new ArrayList<>();
+    Map<String, String> needed = new TreeMap<>();
     for (LocalVolume volume : volumes) {
       String what = VolumeNames.describe(volume.getName());
       List<Sticky> users = volume.getUsersList().stream().map(mode).toList();
@@ -80,16 +82,19 @@ public final class DrainedVolumes {
         notes.add(what + " stays on " + name + ": no service mounts it");
       } else if (volume.getNodeId().equals(node.getId())
           && (in.on(MOVE.name()) || users.contains(Sticky.OFF) && !users.contains(Sticky.MOVE))) {
-        needed.add(what + " (" + LocalVolumes.users(volume) + ")");
+        needed.put(volume.getName(), what + " (" + LocalVolumes.users(volume) + ")");
       }
     }
     if (!needed.isEmpty() && !in.on(MOVE.name())) {
-      throw new CommandException(name + " has " + String.join(", ", needed) + ". Add " + MOVE.name() + " to copy the data to"
-          + " another node. To let the tasks wait for this one, run \"swarmctl node update --availability drain " + name + "\"");
+      throw new CommandException(name + " has " + String.join(", ", needed.values()) + ". Add " + MOVE.name()
+          + " to copy the volumes to another node. To let the tasks wait for this one, run"
+          + " \"swarmctl node update --availability drain " + name + "\"");
     }
     if (!needed.isEmpty()) {
       request.setTargetNodeId(in.given(TO.name()) ? HomeCommands.node(in, in.text(TO.name())).getId() : "");
       in.volumeHomes().moveHomes(request.setDryRun(true).build()).getNodesMap().keySet().forEach(each -> said.put(each, ""));
+      needed.keySet().removeAll(said.keySet());
+      staying.addAll(needed.values());
     }
   }
 
@@ -97,6 +102,7 @@ public final class DrainedVolumes {
   public void begin() {
     in.warn(warnings);
     notes.forEach(in.out()::println);
+    staying.forEach(what -> in.out().println(VisibleText.message(what + " stays on " + NodeName.of(node))));
     if (!said.isEmpty()) {
       said.clear();
       new TreeMap<>(in.volumeHomes().moveHomes(request.setDryRun(false).build()).getNodesMap())
@@ -106,6 +112,14 @@ public final class DrainedVolumes {
 
   /** Returns when the volumes have moved, and fails if some cannot. */
   public void follow() {
+    awaitMoves();
+    if (!staying.isEmpty()) {
+      throw new CommandException("the node is drained, but folders and volumes with driver options are not copied: their"
+          + " services wait for " + NodeName.of(node));
+    }
+  }
+
+  private void awaitMoves() {
     for (int stuck = 0; !said.isEmpty();) {
       in.sleep(LOOK);
       List<LocalVolume> left = new ArrayList<>();

@@ -183,6 +183,21 @@ class LocalVolumesTest {
   }
 
   @Test
+  void whatIsNeverCopiedStaysWithItsCompanionsAndTheRestMoves() {
+    ServiceSpec.Builder app = spec("app", "disk", "media");
+    app.getTaskBuilder().getContainerBuilder().getMountsBuilder(0).getVolumeOptionsBuilder().getDriverConfigBuilder()
+        .putAllOptions(Map.of("type", "none", "o", "bind", "device", "/srv/disk"));
+    control.create(app);
+    create(HomeGroup.newBuilder().addAllNames(List.of("disk", "media")).setNodeId("a"));
+    assertThatThrownBy(() -> move("a", true)).hasMessageContaining("volume disk cannot move: only volumes without");
+
+    control.create(spec("db", "rows"));
+    create(HomeGroup.newBuilder().addNames("rows").setNodeId("a"));
+
+    assertThat(move("a", true)).containsOnlyKeys("rows");
+  }
+
+  @Test
   void onlyUnusedDataIsDeleted() {
     control.disks.putAll(Map.of("a", List.of(copy("data")), "b", List.of(copy("data"))));
     Service db = control.create(spec("db", "data"));

@@ -14,9 +14,11 @@ import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -29,10 +31,10 @@ final class HomeMoves {
   private HomeMoves() {}
 
   /**
-   * The new node of each volume that a service mounts.
+   * The new node of each volume that a service mounts. Folders stay, and so do the volumes that their services mount.
    *
    * @param wanted the id of the node that a user chose; else empty
-   * @throws StatusRuntimeException if a volume cannot move
+   * @throws StatusRuntimeException if another volume cannot move, or if all have to stay
    */
   static Map<String, Node> plan(Node source, String wanted, StoreView view) {
     Map<String, VolumeHome> homes = VolumeHomesService.homes(view).stream().filter(home -> !home.isForgotten())
@@ -40,13 +42,19 @@ final class HomeMoves {
     List<ServiceSpec> specs = view.all(Table.SERVICE).stream().map(Service::getSpec).toList();
     HomeChoice choice = new HomeChoice(view);
     Map<String, Node> targets = new TreeMap<>();
+    List<String> staying = new ArrayList<>();
     for (SortedSet<String> group : VolumeNames.groups(specs, homes::containsKey)) {
       List<String> leaving = group.stream().filter(name -> homes.get(name).nodeId().equals(source.getId())).toList();
       if (leaving.isEmpty()) {
         continue;
       }
       List<ServiceSpec> users = specs.stream().filter(spec -> !Collections.disjoint(VolumeNames.of(spec), group)).toList();
-      checkMovable(source, leaving, users);
+      checkSource(source, leaving);
+      Optional<String> fixed = neverCopied(leaving, users);
+      if (fixed.isPresent()) {
+        staying.add(fixed.get());
+        continue;
+      }
       // An earlier move may have taken some of them already, or be under way.
       Set<String> others = group.stream().map(name -> homes.get(name).nodeId()).filter(id -> !id.equals(source.getId()))
           .collect(Collectors.toSet());
@@ -61,21 +69,24 @@ final class HomeMoves {
               + (others.isEmpty() ? "" : " with their other volumes")));
       leaving.forEach(name -> targets.put(name, target));
     }
+    if (targets.isEmpty() && !staying.isEmpty()) {
+      throw cannotMove(staying.getFirst(), "only volumes without driver options are copied. Stop its services, copy it yourself, "
+          + "and run \"swarmctl volume home " + staying.getFirst() + " NODE\"");
+    }
     return targets;
   }
 
-  private static void checkMovable(Node source, List<String> leaving, List<ServiceSpec> users) {
+  private static void checkSource(Node source, List<String> leaving) {
     if (NodeFitness.down(source) || !Sticky.copies(source)) {
       throw cannotMove(leaving.getFirst(), NodeName.of(source)
           + (NodeFitness.down(source) ? " is down" : " has no swarmd that could send it"));
     }
-    for (ServiceSpec user : users) {
-      user.getTask().getContainer().getMountsList().stream().filter(mount -> !SlotVolumes.moves(mount))
-          .flatMap(mount -> VolumeNames.mounted(mount, user).stream()).filter(leaving::contains).findFirst().ifPresent(name -> {
-            throw cannotMove(name, "only volumes without driver options are copied. Stop its services, copy it yourself, and run "
-                + "\"swarmctl volume home " + name + " NODE\"");
-          });
-    }
+  }
+
+  private static Optional<String> neverCopied(List<String> leaving, List<ServiceSpec> users) {
+    return users.stream().flatMap(user -> user.getTask().getContainer().getMountsList().stream()
+        .filter(mount -> !SlotVolumes.moves(mount)).flatMap(mount -> VolumeNames.mounted(mount, user).stream()))
+        .filter(leaving::contains).findFirst();
   }
 
   private static StatusRuntimeException cannotMove(String name, String why) {
