@@ -203,6 +203,20 @@ class StackDeployTest {
   }
 
   @Test
+  void aTeamNeedsNoAllowanceForTheFilesBesideItsComposeFile() throws IOException {
+    write("nginx.conf", "events {}");
+    Files.createDirectory(folder.resolve("data"));
+    Path file = write("compose.yaml", "services: {web: {image: img, volumes: ['./nginx.conf:/n.conf:ro,z', './data:/data']}}");
+    swarmctl("access", "apply", write("access.yml", "admins: [root]\nteams: {team: {members: [ann], stacks: [team]}}").toString());
+    try {
+      assertThat(swarmctl("access", "test", "--as", "ann", "-c", file.toString(), "team").lines()).hasSize(4)
+          .allMatch(line -> line.startsWith("ok "));
+    } finally {
+      swarmctl("access", "off", "--force");
+    }
+  }
+
+  @Test
   void managersSayWhichTasksNoNodeCanRun() throws IOException {
     assertThat(deploy("nowhere", "services: {web: {image: img, deploy: {placement: {constraints: [node.hostname == m9]}}}}"))
         .containsPattern("Warning: .*no node meets node.hostname==m9");
