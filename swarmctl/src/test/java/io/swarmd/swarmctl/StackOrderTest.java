@@ -164,7 +164,7 @@ class StackOrderTest {
 
   @ParameterizedTest
   @CsvSource({"RUNNING, PENDING, no suitable node", "RUNNING, PENDING, waits for shop_gone: there is no such service yet",
-      "SHUTDOWN, FAILED, task: non-zero exit (1)", "SHUTDOWN, REJECTED, no such image"})
+      "RUNNING, PREPARING, no node has it", "SHUTDOWN, FAILED, task: non-zero exit (1)", "SHUTDOWN, REJECTED, no such image"})
   void waitingEndsIfAServiceIsStuck(TaskState desired, TaskState state, String error) throws IOException {
     deployed("web: {image: host}");
     for (int tasks = 0; tasks < (desired == TaskState.SHUTDOWN ? 3 : 1); tasks++) {

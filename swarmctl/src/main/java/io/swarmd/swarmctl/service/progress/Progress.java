@@ -132,7 +132,7 @@ public final class Progress {
     return count;
   }
 
-  /** Whether a task found no node at the last look, or kept failing. */
+  /** Whether a task could not start at the last look, or kept failing. */
   boolean isTroubled() {
     return troubled;
   }

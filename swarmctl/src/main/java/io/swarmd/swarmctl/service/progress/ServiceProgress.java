@@ -45,7 +45,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
   }
 
   /**
-   * Whether a task finds no node, or the tasks of a slot keep failing. Either may go on for ever.
+   * Whether a task finds no node or cannot begin there, or the tasks of a slot keep failing. Each may go on for ever.
    *
    * @param current the tasks with the current spec
    */
@@ -58,11 +58,16 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
         .toList();
     RestartPolicy restart = service.getSpec().getTask().getRestart();
     boolean isEndless = restart.getMaxAttempts() == 0 || restart.hasWindow();
-    return ofRun.stream().anyMatch(task -> TaskStates.wanted(task) && !task.getWaitsForOthers()
-            && task.getStatus().getState().getNumber() <= TaskState.PENDING_VALUE)
+    return ofRun.stream().anyMatch(task -> TaskStates.wanted(task) && !task.getWaitsForOthers() && isHeldUp(task))
         || isEndless && SlotTasks.of(service, ofRun).stream().anyMatch(slot -> slot.stream().noneMatch(ServiceProgress::up)
             // Managers may keep only one ended task of a slot. Then the next one, which waits for its delay, tells.
             && failures(slot) >= (SlotTasks.newest(slot).getDesiredState() == TaskState.READY ? 1 : ENOUGH_ENDS));
+  }
+
+  /** A node repeats a step that fails for now, such as getting the image, and shows the error meanwhile. */
+  private static boolean isHeldUp(Task task) {
+    int state = TaskStates.observed(task);
+    return state <= TaskState.PENDING_VALUE || state < TaskState.RUNNING_VALUE && !task.getStatus().getErr().isEmpty();
   }
 
   private static long failures(List<Task> slot) {
