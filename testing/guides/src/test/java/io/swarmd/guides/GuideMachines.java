@@ -8,12 +8,14 @@ import io.swarmd.testtools.engine.EngineImage;
 import io.swarmd.testtools.engine.Folder;
 import io.swarmd.testtools.engine.Lan;
 import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.engine.Output;
 import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,8 @@ final class GuideMachines implements AutoCloseable {
 
   /** Scripts that replace programs of real machines, or that some pages need. Each explains its purpose. */
   private static final Path PROGRAMS = Path.of("src", "test", "machine").toAbsolutePath();
+  /** A deploy may build images. */
+  private static final Duration LONGEST_COMMAND = Duration.ofMinutes(3);
   private static final String RUNTIME = "privileged-runtime";
   /** Where the CSI plugin {@code folders-driver} listens, on the machine that starts it. */
   private static final Path DRIVER = Path.of("/run/swarmd-csi/folders/csi.sock");
@@ -98,8 +102,8 @@ final class GuideMachines implements AutoCloseable {
     if (its == null) {
       throw new IllegalArgumentException("there is no machine " + machine + ", only " + machines.keySet());
     }
-    return its.run("bash", "-c", "cd /run/work; export HOME=/run/home PATH=" + folder.path() + ":" + PROGRAMS + ":$PATH; "
-        + command).text();
+    String line = "cd /run/work; export HOME=/run/home PATH=" + folder.path() + ":" + PROGRAMS + ":$PATH; " + command;
+    return Output.of(its.command(List.of("bash", "-c", line)), new byte[0], LONGEST_COMMAND).text();
   }
 
   String address(String machine) {

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.swarmd.testtools.Checkout;
+import io.swarmd.testtools.Tools;
 import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -46,6 +49,9 @@ class GuidesTest {
     GuideRunner reading = new GuideRunner(writes);
     Stream<DynamicTest> pages = pages(beginnings).stream().sorted(THRIFTY)
         .map(page -> dynamicTest(page.name(), () -> {
+          if (page.steps().stream().anyMatch(step -> step.command().equals("bring-shop"))) {
+            prepareShop();
+          }
           reading.begin(page);
           if (writes) {
             reading.write(page);
@@ -54,6 +60,19 @@ class GuidesTest {
           }
         }));
     return Stream.concat(pages, Stream.of(dynamicTest("the machines are given back", reading::clear)));
+  }
+
+  /** The machines reach no package mirror, so the files of the shop's images are collected here, once. */
+  private static void prepareShop() throws IOException {
+    Tools.need("docker-compose");
+    Tools.need("mmdebstrap");
+    Path root = Checkout.file("target/shop-root.tar");
+    if (Files.notExists(root)) {
+      Path unfinished = Files.createDirectories(root.getParent()).resolve("shop-root-unfinished.tar");
+      Output.of(new ProcessBuilder(DOCS.resolve("examples/shop/images/make").toString(), "root", unfinished.toString()),
+          new byte[0], Duration.ofMinutes(20)).orFail();
+      Files.move(unfinished, root);
+    }
   }
 
   private static List<Page> pages(List<String> beginnings) throws IOException {

@@ -15,7 +15,7 @@ record Step(int from, int answer, String machine, String command, List<String> s
 
   private static final Pattern READS =
       Pattern.compile("\\b(ls|ps|services|inspect|logs|info|health|status|top|version|join-token|unlock-key)\\b|--dry-run"
-          + "|\\bnetwork check |^swarmctl audit |\\btask exec \\S+ cat ");
+          + "|\\bnetwork check |^swarmctl audit |\\btask exec \\S+ cat |^curl -si? [\\d.]+:");
   private static final Pattern CHANGES = Pattern.compile("--rotate|--wait|--join|\\b(create|update|rm|scale|init|join(?!-))\\b");
 
   /** Whether the command only reads. In that case it can be repeated until its output is as expected. */

@@ -60,6 +60,11 @@ public final class ComposeSchema {
     return TOP.attributes();
   }
 
+  /** Those of networks, volumes, configs and secrets. */
+  static List<Map<String, Schema>> attributesOfObjects() {
+    return List.of(network().attributes(), volume().attributes(), file("file", "environment", "content").attributes());
+  }
+
   private static Schema include() {
     Schema paths = ListSchema.of(TEXT).orOne();
     return new ObjectSchema().with("path", paths).with("project_directory", TEXT).with("env_file", paths)

@@ -9,10 +9,16 @@ import io.swarmd.compose.project.Project;
 import io.swarmd.compose.project.Service;
 import io.swarmd.compose.yaml.Value.Fields;
 import io.swarmd.compose.yaml.YamlWriter;
+import io.swarmd.testtools.Checkout;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** No attribute of a service is forgotten: the samples have it, and it changes the project. */
@@ -41,6 +47,19 @@ class EveryAttributeTest {
     assertThat(seen).as("attributes of the samples").containsAll(ComposeSchema.attributesOfService().keySet());
     seen.removeAll(effective);
     assertThat(seen).as("attributes without effect").isEqualTo(USED_UP);
+  }
+
+  @Test
+  void everyAttributeIsComparedWithComposeOrListedAsADifference() throws IOException {
+    String compared = Files.readString(Checkout.file("testing/interop/src/test/compose/compose.yaml"));
+    String page = Files.readString(Checkout.file("docs/start/compose.md"));
+    List<Map<String, Schema>> all = new ArrayList<>(ComposeSchema.attributesOfObjects());
+    all.addAll(List.of(ComposeSchema.attributesOfFile(), ComposeSchema.attributesOfService(),
+        ((ObjectSchema) DeploySchema.schema()).attributes()));
+
+    assertThat(all.stream().flatMap(attributes -> attributes.keySet().stream())
+        .filter(name -> !Pattern.compile("(?m)(^|[ {])" + name + ":").matcher(compared).find())
+        .filter(name -> !Pattern.compile("`" + name + "[`:]").matcher(page).find())).isEmpty();
   }
 
   private static boolean isSameWithout(Project project, Service service, String attribute) {

@@ -1,0 +1,3 @@
+FROM shop.test/root:12
+ENV PYTHONUNBUFFERED=1 LANG=C.UTF-8
+CMD ["python3"]
