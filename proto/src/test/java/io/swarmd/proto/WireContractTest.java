@@ -87,6 +87,7 @@ class WireContractTest {
         PACKAGE + "Service.scheduled_runs",
         PACKAGE + "Service.rollout", PACKAGE + "Task.task_set",
         PACKAGE + "Task.copy_from_node_id", PACKAGE + "Task.copy_mounts", PACKAGE + "Cluster.user_ca",
+        PACKAGE + "LogContext.task_name", PACKAGE + "SubscribeLogsRequest.past", PACKAGE + "SubscriptionMessage.past",
         PACKAGE + "Secret.former", PACKAGE + "Secret.still_to_replace",
         PACKAGE + "Config.former", PACKAGE + "Config.still_to_replace");
   }
