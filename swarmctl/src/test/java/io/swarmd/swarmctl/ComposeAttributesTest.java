@@ -89,7 +89,8 @@ class ComposeAttributesTest {
 
   @Test
   void nameWithDotsIsAnAlias() throws IOException {
-    Map<String, ServiceSpec> specs = deploy("services: {wazuh.manager: {image: x}, web: {image: x, depends_on: [wazuh.manager]}}");
+    Map<String, ServiceSpec> specs =
+        deploy("services: {wazuh.manager: {image: x}, web: {image: x, depends_on: [wazuh.manager]}}");
 
     assertThat(specs.get("shop_wazuh-manager").getTask().getNetworks(0).getAliasesList()).containsExactly("wazuh.manager");
     assertThat(specs.get("shop_web").getAnnotations().getLabelsMap())
@@ -115,6 +116,38 @@ class ComposeAttributesTest {
 
     assertThat(specs.get("shop_migrate").hasUpdate()).isFalse();
     assertThat(specs.get("shop_web").hasUpdate()).isTrue();
+  }
+
+  @Test
+  void serviceWaitsForTheMigrationOfItsDependency() throws IOException {
+    Map<String, ServiceSpec> specs = deploy("""
+        services:
+          migrate: {image: x}
+          api: {image: x, depends_on: {migrate: {condition: service_completed_successfully}}}
+          web: {image: x, depends_on: [api]}
+          other: {image: x, depends_on: {api: {condition: service_started, required: false}}}
+        """);
+
+    assertThat(specs.get("shop_web").getAnnotations().getLabelsMap())
+        .containsEntry("swarmd.depends-on", "api:service_started,migrate:service_completed_successfully");
+    assertThat(specs.get("shop_other").getAnnotations().getLabelsMap())
+        .containsEntry("swarmd.depends-on", "api:service_started:optional");
+  }
+
+  @Test
+  void relativeTargetIsRejected() throws IOException {
+    String file = file("services: {web: {image: x, volumes: ['data:data']}}\nvolumes: {data: {}}");
+
+    line.fails(file + ":1: services.web.volumes.0 mounts at data, which is no absolute path: begin it with /",
+        "stack", "deploy", "-c", file, "shop");
+    assertThat(line.control.changes).isEmpty();
+  }
+
+  @Test
+  void missingReadOnlyFileGetsAWarning() throws IOException {
+    web("volumes: ['./web.cnf:/etc/web.conf:ro']");
+
+    assertThat(line.err).contains("web.cnf, which is not there: the task gets an empty folder");
   }
 
   @Test
@@ -146,7 +179,8 @@ class ComposeAttributesTest {
     Files.writeString(folder.resolve("p.json"), "\ufeff{\r\n  \"defaultAction\": \"SCMP_ACT_ALLOW\"\r\n}\r\n");
 
     Privileges privileges =
-        container("security_opt: [apparmor=docker-default, seccomp=./p.json, 'label:type:x', 'label=level:s0:c1']").getPrivileges();
+        container("security_opt: [apparmor=docker-default, seccomp=./p.json, 'label:type:x', 'label=level:s0:c1']")
+            .getPrivileges();
 
     assertThat(privileges.hasApparmor()).isFalse();
     assertThat(privileges.getSeccomp().getProfile().toStringUtf8()).isEqualTo("{\"defaultAction\": \"SCMP_ACT_ALLOW\"}");

@@ -207,7 +207,8 @@ class StackDeployTest {
     write("nginx.conf", "events {}");
     Files.createDirectory(folder.resolve("data"));
     Path file = write("compose.yaml", "services: {web: {image: img, volumes: ['./nginx.conf:/n.conf:ro,z', './data:/data']}}");
-    swarmctl("access", "apply", write("access.yml", "admins: [root]\nteams: {team: {members: [ann], stacks: [team]}}").toString());
+    swarmctl("access", "apply",
+        write("access.yml", "admins: [root]\nteams: {team: {members: [ann], stacks: [team]}}").toString());
     try {
       assertThat(swarmctl("access", "test", "--as", "ann", "-c", file.toString(), "team").lines()).hasSize(4)
           .allMatch(line -> line.startsWith("ok "));

@@ -100,7 +100,7 @@ record SavedLogFiles(Path directory) {
     List<LogLine> lines = new ArrayList<>();
     try (InputStream packed = Files.newInputStream(file(taskId));
         InputStream input = new BufferedInputStream(new GZIPInputStream(packed))) {
-      Task.parseDelimitedFrom(input);
+      var _ = Task.parseDelimitedFrom(input);
       for (LogMessage line = LogMessage.parseDelimitedFrom(input); line != null; line = LogMessage.parseDelimitedFrom(input)) {
         lines.add(new LogLine(WireTime.instant(line.getTimestamp()), line.getStream(), line.getData(), line.getAttrsList()));
       }

@@ -67,7 +67,7 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
    * @throws StatusRuntimeException if the task may not have the volume, or cannot get it now
    */
   static VolumeCall callFor(Task task, int mount, StoreView view) {
-    if (task.getCopyFromNodeId().isEmpty() || TaskStates.desired(task) > TaskState.RUNNING_VALUE
+    if (task.getCopyFromNodeId().isEmpty() || !TaskStates.wanted(task)
         || TaskStates.observed(task) > TaskState.READY_VALUE) {
       throw waitsForNoCopy(task);
     }

@@ -9,6 +9,7 @@ import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.Version;
 import io.swarmd.api.v1.SlotVolume;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.node.NetworkLabels;
@@ -95,6 +96,8 @@ class VolumeMovesServiceTest {
     for (int mount : new int[] {2, 3, -1}) {
       assertThatThrownBy(() -> asked(task(), mount)).hasMessageContaining("is no volume that moves");
     }
+    assertThat(asked(task().setDesiredState(TaskState.COMPLETE).setJobIteration(Version.getDefaultInstance()), 0).getName())
+        .as("for a job").isEqualTo(VOLUME.getName());
     assertThatThrownBy(() -> asked(task().clearCopyFromNodeId(), 0)).hasMessageContaining("waits for no copy");
     assertThatThrownBy(() -> asked(task().setDesiredState(TaskState.SHUTDOWN), 0)).hasMessageContaining("waits for no copy");
     assertThatThrownBy(() -> asked(task().setCopyFromNodeId("lost"), 0)).hasMessageContaining("host-lost, which has it, is down");

@@ -22,7 +22,8 @@ class SavedFilesTest {
 
     assertThat(files.environment()).containsEntry("P", "$2b$12.R220");
     assertThat(files.warnings()).singleElement().asString().contains(".env:2").endsWith("not set: Pg8A");
-    assertThat(withEnvFile("P=a$Rest\nQ=${OTHER:-}").warnings()).singleElement().asString().contains("a.env:1").endsWith(": Rest");
+    assertThat(withEnvFile("P=a$Rest\nQ=${OTHER:-}").warnings()).singleElement().asString()
+        .contains("a.env:1").endsWith(": Rest");
   }
 
   @Test
@@ -33,8 +34,8 @@ class SavedFilesTest {
 
   @Test
   void textOfACommandHasLineFeedsAndTabs() {
-    assertThat(UserFiles.withService("command: >-\n  printf \"a\\nb\" c\\td 'e\\nf' \"g\\rh\" \"i\\\\n\"").service().container().command())
-        .hasValue(List.of("printf", "a\nb", "c\td", "e\\nf", "grh", "i\\n"));
+    assertThat(UserFiles.withService("command: >-\n  printf \"a\\nb\" c\\td 'e\\nf' \"g\\rh\" \"i\\\\n\"").service()
+        .container().command()).hasValue(List.of("printf", "a\nb", "c\td", "e\\nf", "grh", "i\\n"));
   }
 
   @Test

@@ -14,12 +14,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Translates a service's mounts as {@code docker stack deploy} does, and its attribute {@code tmpfs}. */
 record MountTranslation(Project project, Service service, List<Problem> problems) {
 
   private static final int OCTAL = 8;
+  /** On Linux or Windows, or a template that may become one. */
+  private static final Pattern ABSOLUTE = Pattern.compile("/|\\\\|[A-Za-z]:([/\\\\]|$)|\\{\\{");
 
   List<Mount> mounts() {
     List<Mount> mounts = new ArrayList<>();
@@ -57,6 +60,9 @@ record MountTranslation(Project project, Service service, List<Problem> problems
   }
 
   private Mount mount(Storage.Mount volume, String at) {
+    if (!ABSOLUTE.matcher(volume.target()).lookingAt()) {
+      refuse("mounts at " + volume.target() + ", which is no absolute path: begin it with /", "volumes", at);
+    }
     Mount.Builder mount = Mount.newBuilder().setTarget(volume.target()).setReadonly(volume.readOnly());
     volume.consistency().ifPresent(word -> mount.setConsistency(Mount.Consistency.valueOf(word.toUpperCase(Locale.ROOT))));
     switch (volume.type()) {
@@ -145,7 +151,8 @@ record MountTranslation(Project project, Service service, List<Problem> problems
           case "mode" -> mount.getTmpfsOptionsBuilder().setMode(Integer.parseInt(pair[1], OCTAL));
           case "ro" -> mount.setReadonly(true);
           case "rw" -> mount.setReadonly(false);
-          default -> refuse("has the option " + option + ", which does not work on a cluster yet: use size, mode, uid, gid and exec", "tmpfs");
+          default -> refuse("has the option " + option + ", which does not work on a cluster yet: use size, mode, uid, gid "
+              + "and exec", "tmpfs");
         }
       } catch (RuntimeException unreadable) {
         refuse("has a wrong option " + option + ": write size=64m or mode=755", "tmpfs");

@@ -118,6 +118,7 @@ final class ProjectBinds {
     boolean inPlace = mayUseInPlace.test(bind.source());
     boolean hasData = binds.stream().anyMatch(other -> !other.mount().getReadonly() && other.source().startsWith(bind.source()));
     if (inPlace && (hasData || Files.notExists(bind.source()))) {
+      warnIf(!hasData, bind, "mounts " + shown(bind.source()) + ", which is not there: the task gets an empty folder");
       return;
     }
     if (Files.notExists(bind.source())) {

@@ -29,6 +29,7 @@ import io.swarmd.compose.project.Networking.Attachment;
 import io.swarmd.compose.project.Networking.Port;
 import io.swarmd.compose.project.Project;
 import io.swarmd.compose.project.Service;
+import io.swarmd.compose.project.Service.Condition;
 import io.swarmd.compose.project.Storage.FileMount;
 import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.expansion.TaskTemplates;
@@ -40,13 +41,18 @@ import io.swarmd.model.time.WireTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -168,11 +174,32 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
           Stream.ofNullable(given.get(HostAddresses.LABEL)), addresses.stream()).toList()));
     }
     if (!service.dependsOn().isEmpty() && !given.containsKey(StartOrder.LABEL)) {
-      spec.getAnnotationsBuilder().putLabels(StartOrder.LABEL, StartOrder.text(service.dependsOn().entrySet().stream()
-          .sorted(Map.Entry.comparingByKey()).map(entry -> new StartOrder.Dependency(withoutDots(entry.getKey()),
+      spec.getAnnotationsBuilder().putLabels(StartOrder.LABEL, StartOrder.text(dependencies().entrySet().stream()
+          .map(entry -> new StartOrder.Dependency(withoutDots(entry.getKey()),
               StartOrder.Condition.valueOf(entry.getValue().condition().name()), entry.getValue().restart(),
               entry.getValue().required())).toList()));
     }
+  }
+
+  /**
+   * Includes the jobs that its dependencies wait for. A dependency that does not change stays ready, so the new version of this
+   * service would start although the migration has failed.
+   */
+  private Map<String, Service.Dependency> dependencies() {
+    Map<String, Service.Dependency> all = new TreeMap<>(service.dependsOn());
+    Set<String> seen = new HashSet<>();
+    Deque<String> open = new ArrayDeque<>(List.of(service.name()));
+    while (!open.isEmpty()) {
+      Optional.ofNullable(project.services().get(open.pop())).ifPresent(next -> next.dependsOn().forEach((key, dependency) -> {
+        if (dependency.required() && seen.add(key)) {
+          open.push(key);
+        }
+        if (dependency.required() && dependency.condition() == Condition.SERVICE_COMPLETED_SUCCESSFULLY) {
+          all.putIfAbsent(key, new Service.Dependency(dependency.condition(), false, true));
+        }
+      }));
+    }
+    return all;
   }
 
   private static boolean isOnOneAddress(Port port) {

@@ -139,7 +139,9 @@ public final class HomeCommands {
     }
     if (!VolumeNames.isFolder(volume.getName())) {
       confirm(in, YES, "This deletes volume " + volume.getName() + " with all its data"
-          + (going.getCopiesCount() == 0 ? "" : " on " + LocalVolumes.copies(going)) + ".", "nothing was removed");
+          + (going.getCopiesCount() == 0 ? "" : " on " + LocalVolumes.copies(going)) + "."
+          + (nodeId.isEmpty() || volume.getNodeId().isEmpty() ? "" : nodeId.equals(volume.getNodeId()) ? " That node is its home."
+              : " Its home on " + volume.getNodeName() + " stays."), "nothing was removed");
     }
     in.volumeHomes().removeLocalVolume(RemoveLocalVolumeRequest.newBuilder().setName(volume.getName()).setNodeId(nodeId).build());
     in.out().println(volume.getName());

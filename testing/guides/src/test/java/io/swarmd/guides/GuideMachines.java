@@ -55,7 +55,8 @@ final class GuideMachines implements AutoCloseable {
     install("swarmd", new BuiltProgram("swarmd").command());
     install("swarmctl", new BuiltProgram("swarmctl").command());
     // The quotes end those around the word: each machine has its own name.
-    install("folders-driver", FolderDriver.command(DRIVER, new FolderStore(Path.of("/mnt/storage")), Settings.of("'$(hostname)'")));
+    install("folders-driver",
+        FolderDriver.command(DRIVER, new FolderStore(Path.of("/mnt/storage")), Settings.of("'$(hostname)'")));
     MANAGERS.forEach(this::add);
     WORKERS.forEach(this::add);
     OTHERS.forEach(this::add);

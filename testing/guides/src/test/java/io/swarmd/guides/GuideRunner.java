@@ -126,7 +126,7 @@ final class GuideRunner {
       return run(step);
     } catch (IllegalStateException endless) {
       StringBuilder state = new StringBuilder(machines.run("m1",
-          "timeout 20 swarmctl task ls --format wide; timeout 20 swarmctl node ls; timeout 20 swarmctl node inspect m1 --format json"));
+          "timeout 20 swarmctl task ls --format wide; timeout 20 swarmctl node ls"));
       for (String name : Stream.concat(GuideMachines.MANAGERS.stream(), GuideMachines.WORKERS.stream()).toList()) {
         state.append("\n").append(name).append(":\n").append(machines.run(name, "tail -n 15 /{run,var/log}/swarmd.log"));
       }

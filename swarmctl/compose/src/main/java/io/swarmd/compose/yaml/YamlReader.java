@@ -80,7 +80,12 @@ public final class YamlReader {
       return text;
     }
     if (tag.equals(Tag.BINARY)) {
-      return new String(Base64.getMimeDecoder().decode(text), StandardCharsets.UTF_8);
+      try {
+        return new String(Base64.getMimeDecoder().decode(text), StandardCharsets.UTF_8);
+      } catch (IllegalArgumentException malformed) {
+        at.error(place, "has the tag !!binary, but is not in Base64");
+        return text;
+      }
     }
     if (tag.getValue().startsWith("!") && !tag.getValue().equals("!override")) {
       at.warn(place, "the tag " + tag.getValue() + " is ignored: Compose knows !reset and !override");
