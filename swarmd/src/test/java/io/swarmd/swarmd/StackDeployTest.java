@@ -141,8 +141,12 @@ class StackDeployTest {
     write("pw", "one");
     write("conf", "one");
     assertThat(deploy("dry", file, "--dry-run")).startsWith("Would create network dry_default\nWould create secret dry_pw\n")
-        .endsWith("Would create service dry_db\nWould create service dry_app\nWould create service dry_old\n"
-            + "Would create service dry_web\n");
+        .endsWith("""
+            Would create service dry_db
+            Would create service dry_app
+            Would create service dry_old
+            Would create service dry_web
+            """);
     assertThat(swarmctl("network", "ls")).doesNotContain("dry");
     deploy("dry", file);
     assertThat(deploy("dry", file, "--dry-run")).isEqualTo("Nothing would change\n");

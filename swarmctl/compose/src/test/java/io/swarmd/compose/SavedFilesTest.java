@@ -52,9 +52,15 @@ class SavedFilesTest {
   @ParameterizedTest
   @ValueSource(strings = {"a.b", "a/b", "a*b", "v1.2.3", ".a"})
   void anchorsMayHavePunctuation(String name) {
-    String file = "x-a: &%1$s {image: x, command: [ls, \"*%1$s\"]}\nx-b: &ab {image: y}\nservices:\n  a:\n    <<: *%1$s\n";
+    String file = """
+        x-a: &%1$s {image: x, command: [ls, "*%1$s"]}
+        x-b: &ab {image: y}
+        services:
+          a:
+            <<: *%1$s
+        """.formatted(name);
 
-    assertThat(UserFiles.with(file.formatted(name)).service().container().command()).hasValue(List.of("ls", "*" + name));
+    assertThat(UserFiles.with(file).service().container().command()).hasValue(List.of("ls", "*" + name));
     assertThat(UserFiles.with("services:\n  a: *" + name + "\n").error()).contains("compose.yaml:2", name);
   }
 
