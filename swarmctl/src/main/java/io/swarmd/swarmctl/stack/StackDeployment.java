@@ -98,6 +98,10 @@ final class StackDeployment {
     ServiceImages images = new ServiceImages(in, project, !isDryRun);
     wanted.services.replaceAll((name, spec) ->
         images.choose(wanted.source(name), spec, Optional.ofNullable(stored.services.get(name)).map(Service::getSpec)));
+    // Members may not ask nodes about images.
+    if (allowedPaths().isEmpty()) {
+      ImageVolumes.warnings(in, project, wanted).forEach(this::warn);
+    }
     if (isDryRun) {
       DeployPreview preview = new DeployPreview(wanted, stored, sameSecrets, images.unbuilt());
       List<String> lines = new ArrayList<>();

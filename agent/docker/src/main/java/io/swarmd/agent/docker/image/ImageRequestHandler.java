@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -84,6 +85,7 @@ final class ImageRequestHandler implements OfferedImages {
         .setVariant(image.path("Variant").asText()).addAllRegistryNames(images.registryNames(image))
         .setFromRegistry(images.isFromRegistry(request.getReference(), image)).addAllNames(EngineImages.names(image))
         .addAllArchitectures(images.architectures(image)).setOriginUnknown(EngineImages.isOfUnknownOrigin(image))
+        .addAllVolumes(image.at("/Config/Volumes").propertyStream().map(Map.Entry::getKey).toList())
         .setCreatedSeconds(Math.max(0, EngineImages.created(image).getEpochSecond()));
     if (request.getBrief()) {
       images.digests(image).stream().sorted().findFirst()
