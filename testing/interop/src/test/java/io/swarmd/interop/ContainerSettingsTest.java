@@ -189,7 +189,7 @@ class ContainerSettingsTest {
     assertThat(manager.swarm().awaitRunning("has", 2)).map(task -> toys.in(task, ": < /dev/net/toy && ls /dev/net"))
         .containsOnly("toy");
     assertThat(manager.docker("service", "create", "--detach", "--no-resolve-image", "--name", "lacks", "--label",
-        "swarmd.devices=/dev/net/other", EngineImage.NAME).text()).contains("no other can (no device /dev/net/other, no swarmd)");
+        "swarmd.devices=/dev/net/other", EngineImage.NAME).text()).contains("no node fits (no device /dev/net/other, no swarmd)");
     await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(manager.docker("service", "ps", "--no-trunc", "lacks").orFail())
         .contains("no device /dev/net/other: ", "no swarmd: "));
   }
