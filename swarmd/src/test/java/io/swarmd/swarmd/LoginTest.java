@@ -352,14 +352,15 @@ class LoginTest {
   void aMembersVolumeGetsAHome() throws Exception {
     login().orFail();
     Path stack = Files.writeString(config.resolve("kept.yml"), """
-        services: {kept: {image: 'a:1', volumes: ['data:/data', /own], deploy: {replicas: 0}}}
+        services: {kept: {image: 'a:1', volumes: ['data:/data', /own], networks: [side], deploy: {replicas: 0}}}
         volumes: {data: {}}
+        networks: {side: {}}
         """);
     assertThat(swarmctl("--context work stack deploy --resolve-image never -c " + stack + " shop").orFail())
         .contains("Keeping volume shop_data on the node of its first task");
     assertThat(swarmctl("--context work volume ls").orFail()).containsPattern("shop_data +shop_kept");
     swarmctl("--context work service rm shop_kept").orFail();
-    swarmctl("--context work network rm shop_default").orFail();
+    swarmctl("--context work network rm shop_side").orFail();
     assertThat(swarmctl("--context work volume forget --force shop_data").orFail()).contains("is forgotten");
   }
 
@@ -368,12 +369,13 @@ class LoginTest {
     login().orFail();
     Path stack = Files.writeString(config.resolve("stack.yml"), """
         services:
-          a: {image: 'a:1', volumes: ['./site:/site'], networks: [own]}
+          a: {image: 'a:1', volumes: ['/srv/site:/site'], networks: [own]}
           b: {image: 'b:1', ports: ['80:80'], networks: [own]}
         networks: {own: {}}
         """);
     assertThat(swarmctl("--context work stack deploy -c " + stack + " shop").refusal())
-        .contains("service shop_a: team shop may not mount", "service shop_b: team shop may not publish").doesNotContain("copy");
+        .contains("stack.yml:2: services.a.volumes is rejected: team shop may not mount",
+            "stack.yml:3: services.b is rejected: team shop may not publish").doesNotContain("copy");
     assertThat(node.output("network", "ls")).doesNotContain("shop_own");
   }
 }
