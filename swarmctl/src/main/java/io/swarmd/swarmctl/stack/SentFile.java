@@ -42,7 +42,7 @@ record SentFile(PackedFile file, ByteString data, boolean isPrivate, boolean isP
     }
   }
 
-  /** Whether a path is sent as it is, whoever may read it. */
+  /** Whether a path is sent as it is, regardless of who may read it. */
   static boolean isPlain(Path source) {
     long size = source.toFile().length();
     return Files.isRegularFile(source) && size > 0 && size < SECRET_BOUND;

@@ -60,7 +60,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
     boolean isEndless = restart.getMaxAttempts() == 0 || restart.hasWindow();
     return ofRun.stream().anyMatch(task -> TaskStates.wanted(task) && !task.getWaitsForOthers() && isHeldUp(task))
         || isEndless && SlotTasks.of(service, ofRun).stream().anyMatch(slot -> slot.stream().noneMatch(ServiceProgress::up)
-            // Managers may keep only one ended task of a slot. Then the next one, which waits for its delay, tells.
+            // Managers may keep only one ended task of a slot. Then a task that waits for its delay shows the failure.
             && failures(slot) >= (SlotTasks.newest(slot).getDesiredState() == TaskState.READY ? 1 : ENOUGH_ENDS));
   }
 

@@ -115,7 +115,7 @@ public final class ServiceUpdate {
     }
     return stored.toBuilder()
         .setSpec(SpecChange.back(stored))
-        // The runs of a schedule have their own version. So this one can tell when the spec changed.
+        // The runs of a schedule have their own version. So this one shows when the spec changed.
         .setSpecVersion(EffectiveService.isScheduled(stored) ? stored.getMeta().getVersion() : stored.getPreviousSpecVersion())
         .setPreviousSpec(stored.getSpec())
         .setPreviousSpecVersion(stored.getSpecVersion())

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Tells a manager which volumes the Engine has, and deletes those that a user removes. Calls block and are thread-safe. */
+/** Lists the Engine's volumes for a manager, and deletes those that a user removes. Calls block and are thread-safe. */
 public final class LocalVolumeCalls {
 
   /** For all volumes of one answer. A manager waits for ten seconds. */
