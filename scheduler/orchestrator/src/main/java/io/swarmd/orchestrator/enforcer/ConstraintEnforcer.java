@@ -4,6 +4,7 @@ import io.swarmd.api.GenericResource;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeSpec.Availability;
 import io.swarmd.api.Resources;
+import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.model.access.TeamNodes;
@@ -25,6 +26,8 @@ import io.swarmd.store.control.Reconciler;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -80,7 +83,7 @@ public final class ConstraintEnforcer extends Reconciler<String> {
       List<GenericResource> assigned = notShared(task, holders);
       // A task that is not assigned yet uses nothing. The scheduler decides whether it fits.
       boolean takes = !TaskStates.unassigned(task);
-      if (!constraints(task, view).met(node) || takes && !holds(left, reserved, assigned)) {
+      if (!mayStay(task, node, view) || takes && !holds(left, reserved, assigned)) {
         misfits.add(task);
       } else if (takes) {
         left = left.minus(reserved, assigned);
@@ -105,13 +108,24 @@ public final class ConstraintEnforcer extends Reconciler<String> {
     return assigned.stream().filter(one -> !shared.contains(one)).toList();
   }
 
-  /** The constraints of the spec that the task's slot is to run, and those of its team. */
-  private static ServiceConstraints constraints(Task task, StoreView view) {
-    TaskSpec asking = view.get(Table.SERVICE, task.getServiceId())
-        .map(service -> SlotVersions.isNewest(service, Slot.of(task), task.getTaskSet())
-            ? service.getSpec().getTask() : service.getPreviousSpec().getTask())
-        .orElse(task.getSpec());
-    return ServiceConstraints.of(asking).and(Teams.of(task, view).map(TeamNodes::constraints).orElse(List.of()));
+  /**
+   * Goes by the constraints of the spec that the task's slot is to run, and by those of its team. An unfinished update replaces
+   * tasks at its own pace: a mistyped constraint must not stop them all at once.
+   */
+  private static boolean mayStay(Task task, Node node, StoreView view) {
+    Optional<Service> service = view.get(Table.SERVICE, task.getServiceId());
+    TaskSpec asking = service.map(found -> SlotVersions.isNewest(found, Slot.of(task), task.getTaskSet())
+        ? found.getSpec().getTask() : found.getPreviousSpec().getTask()).orElse(task.getSpec());
+    Predicate<TaskSpec> met = spec ->
+        ServiceConstraints.of(spec).and(Teams.of(task, view).map(TeamNodes::constraints).orElse(List.of())).met(node);
+    return met.test(asking) || service.filter(ConstraintEnforcer::hasUnfinishedUpdate).isPresent() && met.test(task.getSpec());
+  }
+
+  private static boolean hasUnfinishedUpdate(Service service) {
+    return switch (service.getUpdateStatus().getState()) {
+      case UPDATING, PAUSED, ROLLBACK_STARTED, ROLLBACK_PAUSED -> true;
+      default -> false;
+    };
   }
 
   private static boolean holds(Available left, Resources reserved, List<GenericResource> assigned) {

@@ -17,6 +17,7 @@ import io.swarmd.api.Resources;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.resource.GenericResources;
@@ -28,6 +29,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConstraintEnforcerTest {
 
@@ -107,6 +110,18 @@ class ConstraintEnforcerTest {
   void aTaskThatDidNotFitWhenTheLeaderStartsIsRejected() {
     rig.given(WORKERS_ONLY, node("n1").toBuilder().setRole(NodeRole.MANAGER).build(),
         running(WORKERS_ONLY, "t", 1, "n1")).start().settle();
+    assertThat(observed("t")).isEqualTo(TaskState.REJECTED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UPDATING, RUNNING", "PAUSED, RUNNING", "ROLLBACK_STARTED, RUNNING", "COMPLETED, REJECTED", "UNKNOWN, REJECTED"})
+  void aNewConstraintIsLeftToAnUnfinishedUpdate(UpdateState update, TaskState expected) {
+    Service.Builder mistyped = withConstraint(WORKERS_ONLY, "node.labels.x == 1").toBuilder();
+    mistyped.getUpdateStatusBuilder().setState(update);
+    rig.given(mistyped.build(), node("n1"), running(WORKERS_ONLY, "t", 1, "n1")).start().settle();
+    assertThat(observed("t")).isEqualTo(expected);
+
+    rig.update(Table.NODE, "n1", node -> node.toBuilder().setRole(NodeRole.MANAGER).build()).settle();
     assertThat(observed("t")).isEqualTo(TaskState.REJECTED);
   }
 
