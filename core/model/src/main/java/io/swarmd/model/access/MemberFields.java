@@ -160,7 +160,7 @@ final class MemberFields {
         free(MOUNTS + ".bind_options", "nonrecursive createmountpoint readonlynonrecursive readonlyforcerecursive"),
         free(MOUNTS + ".volume_options", "nocopy driver_config"),
         checked(MOUNTS + ".volume_options", "labels", Mount.VolumeOptions.class,
-            (member, options) -> MemberLabels.ofOthers(member, options.getLabelsMap())),
+            (member, options) -> MemberLabels.ofLocalVolume(member, options.getLabelsMap())),
         checked(MOUNTS + ".volume_options", "subpath", Mount.VolumeOptions.class, MemberData::subpath),
         checked(MOUNTS + ".volume_options.driver_config", "name", Driver.class, only("volume driver", "local")),
         forbidden(MOUNTS + ".volume_options.driver_config", "options"),

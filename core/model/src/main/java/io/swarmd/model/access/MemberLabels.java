@@ -9,6 +9,7 @@ import io.swarmd.model.label.Label.MemberAccess;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +52,12 @@ final class MemberLabels {
   /** Checks labels of containers, volumes, networks, secrets and configs. Members may set no label of swarmd there. */
   static Optional<String> ofOthers(Member member, Map<String, String> labels) {
     return Member.first(labels.entrySet(), label -> refusal(member, label.getKey(), label.getValue()));
+  }
+
+  /** As {@link #ofOthers}, but members decide whether their tasks keep to a volume's home. */
+  static Optional<String> ofLocalVolume(Member member, Map<String, String> labels) {
+    return Member.first(labels.entrySet(), label ->
+        label.getKey().equals(VolumeNames.LABEL) ? Optional.empty() : refusal(member, label.getKey(), label.getValue()));
   }
 
   private static Optional<String> refusal(Member member, String name, String value) {

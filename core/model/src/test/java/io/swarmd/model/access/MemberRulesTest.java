@@ -136,6 +136,8 @@ class MemberRulesTest {
       source: '/srv/shop' type: NPIPE | mount /srv/shop of the machine
       source: '/srv/shop' bind_options { propagation: RSHARED } | use shared propagation
       type: TMPFS tmpfs_options { options: '[["exec"]]' } |
+      type: VOLUME source: 'shop_cache' volume_options { labels { key: 'swarmd.home' value: 'false' } } |
+      type: VOLUME source: 'shop_cache' volume_options { labels { key: 'swarmd.copied-for' value: 't' } } | set the label swarmd.
       type: TMPFS tmpfs_options { options: 'dev,suid' } | set the tmpfs options dev,suid
       """)
   void foldersAreMountedExactlyAsAllowed(String mount, String mayNot) {
