@@ -52,8 +52,9 @@ final class GuideMachines implements AutoCloseable {
   GuideMachines(List<String> withEngine) throws IOException {
     folder = Folder.create();
     lan = new Lan(folder.path());
-    install("swarmd", new BuiltProgram("swarmd").command());
-    install("swarmctl", new BuiltProgram("swarmctl").command());
+    Path installed = Path.of(System.getProperty("guides.package", new BuiltProgram("swarmd").root().toString()));
+    install("swarmd", new BuiltProgram(installed, "swarmd").command());
+    install("swarmctl", new BuiltProgram(installed, "swarmctl").command());
     // The quotes end those around the word: each machine has its own name.
     install("folders-driver",
         FolderDriver.command(DRIVER, new FolderStore(Path.of("/mnt/storage")), Settings.of("'$(hostname)'")));
