@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.CreateHomesRequest;
 import io.swarmd.api.v1.CreateHomesResponse;
+import io.swarmd.api.v1.DescribeImageRequest;
+import io.swarmd.api.v1.DescribeImageResponse;
 import io.swarmd.api.v1.HomeGroup;
+import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.ListLocalVolumesRequest;
 import io.swarmd.api.v1.ListLocalVolumesResponse;
 import io.swarmd.api.v1.LocalVolume;
@@ -39,7 +43,8 @@ class StackVolumesTest {
   private final Map<String, LocalVolume.Builder> volumes = new TreeMap<>();
   private final ListLocalVolumesResponse.Builder answer = ListLocalVolumesResponse.newBuilder().setNodeId("m1");
   private final List<HomeGroup> made = new ArrayList<>();
-  private final CommandLineFixture line = new CommandLineFixture(new Lists(), new Changes());
+  private final Map<String, List<String>> declared = new TreeMap<>();
+  private final CommandLineFixture line = new CommandLineFixture(new Lists(), new Changes(), new Images());
   @TempDir private Path folder;
 
   private final class Lists extends LocalVolumesGrpc.LocalVolumesImplBase {
@@ -58,6 +63,18 @@ class StackVolumesTest {
     public void createHomes(CreateHomesRequest request, StreamObserver<CreateHomesResponse> observer) {
       made.addAll(request.getGroupsList());
       observer.onNext(CreateHomesResponse.getDefaultInstance());
+      observer.onCompleted();
+    }
+  }
+
+  private final class Images extends ImagesGrpc.ImagesImplBase {
+    @Override
+    public void describe(DescribeImageRequest request, StreamObserver<DescribeImageResponse> observer) {
+      DescribeImageResponse.Builder found = DescribeImageResponse.newBuilder();
+      if (declared.containsKey(request.getReference())) {
+        found.addImagesBuilder().addAllVolumes(declared.get(request.getReference()));
+      }
+      observer.onNext(found.build());
       observer.onCompleted();
     }
   }
@@ -261,5 +278,51 @@ class StackVolumesTest {
     assertThat(line.run("volume", "rm", "--force", "shop_data", "--node", "m1")).isNotZero();
     assertThat(line.err).contains("This deletes volume shop_data with all its data on m1. Its home on w1 stays. Go on?",
         "nothing was removed");
+  }
+
+  private List<Mount> updatedMounts() {
+    return line.control.changes.stream().filter(UpdateServiceRequest.class::isInstance).map(UpdateServiceRequest.class::cast)
+        .findFirst().orElseThrow().getSpec().getTask().getContainer().getMountsList();
+  }
+
+  @Test
+  void volumeOfTheImageGetsAHomeAndKeepsItWhileTheImageHasIt() throws IOException {
+    declared.put("db:latest", List.of("/data/", "/tmp", "/var/log/db"));
+    assertThat(deploy("db: {image: db}")).isZero();
+    List<Mount> mounts = created().getTask().getContainer().getMountsList();
+    assertThat(mounts).extracting(Mount::getTarget).containsExactly("/data");
+    assertThat(made).singleElement().extracting(group -> group.getNames(0)).asString().startsWith("shop_db.1.data.");
+    line.control.services.clear();
+    line.control.services.add(Service.newBuilder().setId("db-id").setSpec(created()).build());
+
+    assertThat(deploy("db: {image: db, user: a}")).isZero();
+    assertThat(updatedMounts()).isEqualTo(mounts);
+    assertThat(deploy("db: {image: 'db:unknown'}")).isZero();
+    assertThat(updatedMounts()).isEqualTo(mounts);
+
+    declared.put("db:without", List.of());
+    assertThat(deploy("db: {image: 'db:without'}")).isZero();
+    assertThat(updatedMounts()).isEmpty();
+  }
+
+  @Test
+  void volumeOfTheImageIsLeftToJobsAndToFilesThatMountSomethingThere() throws IOException {
+    declared.put("db:latest", List.of("/data"));
+
+    assertThat(deploy("a: {image: db, tmpfs: /data/}\nb: {image: db, deploy: {mode: replicated-job}}")).isZero();
+
+    assertThat(made).isEmpty();
+    assertThat(line.err).doesNotContain("has an image with");
+  }
+
+  @Test
+  void serviceThatRunsWithoutTheVolumeOfItsImageGetsAWarningAndNoMount() throws IOException {
+    runs("db: {image: db}");
+    declared.put("db:latest", List.of("/data"));
+
+    assertThat(deploy("db: {image: db, user: a}")).isZero();
+
+    assertThat(updatedMounts()).isEmpty();
+    assertThat(line.err).contains("compose.yaml:2: services.db has an image with the volume /data, which is empty for each new");
   }
 }

@@ -198,7 +198,7 @@ final class TaskData {
           ? home.on(chosen)
           : (home.isForgotten() ? home.on(source.get()).movingTo(chosen.getId()) : home).carriedBy(task.getId());
       if (!placed.equals(home)) {
-        writes.add(new Unit.Update<>(Table.RESOURCE, placed.resource(view.get(Table.RESOURCE, home.id()))));
+        writes.addAll(Unit.storing(placed.resource(view.get(Table.RESOURCE, home.id())), VolumeHome.EXTENSION, view));
       }
     }
     if (mode != Sticky.OFF) {

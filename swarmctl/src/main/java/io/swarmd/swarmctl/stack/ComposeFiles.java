@@ -10,7 +10,6 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,10 +27,7 @@ final class ComposeFiles {
   }
 
   static void deploy(Invocation in) {
-    Project project = read(in, Optional.of(in.argument()));
-    project.services().values()
-        .forEach(service -> warn(in, new ServiceTranslation(project, service, new ArrayList<>()).warnings()));
-    StackDeployment.run(in, project);
+    StackDeployment.run(in, read(in, Optional.of(in.argument())));
   }
 
   /**

@@ -1,62 +1,134 @@
 package io.swarmd.swarmctl.stack;
 
 import io.grpc.StatusRuntimeException;
-import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Mount;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.DescribeImageRequest;
+import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.ImagesGrpc.ImagesBlockingStub;
 import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.project.Project;
+import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.service.Stack;
+import io.swarmd.model.sticky.SlotVolumes;
+import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.swarmctl.command.Invocation;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Warns of a {@code VOLUME} of an image that the file does not mount. Compose keeps its data when it replaces a container, but
- * every task gets a new one. Only images that some node has are known.
+ * Mounts each {@code VOLUME} of an image that the file does not mount. Compose keeps its data when it replaces a container, while
+ * every task would get a new one. Only images that some node has are known (orchestration sheet, 24.10).
  */
 final class ImageVolumes {
 
-  /** A silent node must not hold up a deploy for a warning. */
+  /** A silent node must not hold up a deploy. */
   private static final int LONGEST_SECONDS = 3;
+  /** Programs expect to lose what is here, and a home would cost them their failover. */
+  private static final List<String> TEMPORARY = List.of("/tmp", "/run", "/var/tmp", "/var/run", "/var/cache", "/var/log");
+  /** The value of the volume's label by which later deploys know that the file never had it. */
+  private static final String FROM_IMAGE = "image";
 
-  private ImageVolumes() {}
+  private final Project project;
+  private final StackSpecs wanted;
+  private final Map<String, Service> stored;
+  private final List<Problem> warnings = new ArrayList<>();
 
-  static List<Problem> warnings(Invocation in, Project project, StackSpecs wanted) {
+  ImageVolumes(Project project, StackSpecs wanted, Map<String, Service> stored) {
+    this.project = project;
+    this.wanted = wanted;
+    this.stored = stored;
+  }
+
+  /** Keeps what earlier deploys added, also if nobody can say now what the image declares. */
+  void keepStored() {
+    wanted.services.replaceAll((name, spec) -> !stored.containsKey(name) ? spec : with(spec, Stream.concat(mounts(spec).stream(),
+        mounts(stored.get(name).getSpec()).stream().filter(old -> isFromImage(old) && !covers(spec, old.getTarget()))).toList()));
+  }
+
+  /**
+   * Asks the nodes about the images, once these are chosen.
+   *
+   * @param makesHomes whether all managers know homes
+   * @return whether a service got or lost a volume
+   */
+  boolean follow(Invocation in, BooleanSupplier makesHomes) {
     ImagesBlockingStub nodes = in.images().withDeadlineAfter(LONGEST_SECONDS, TimeUnit.SECONDS);
-    Map<String, CompletableFuture<List<String>>> declared = new HashMap<>();
-    wanted.services.values().forEach(spec -> declared.computeIfAbsent(spec.getTask().getContainer().getImage(),
+    Map<String, CompletableFuture<Optional<List<String>>>> declared = new HashMap<>();
+    wanted.services.values().forEach(spec -> declared.computeIfAbsent(image(spec),
         image -> CompletableFuture.supplyAsync(() -> declared(nodes, image), Thread::startVirtualThread)));
-    List<Problem> warnings = new ArrayList<>();
-    wanted.services.forEach((name, spec) -> {
-      ContainerSpec container = spec.getTask().getContainer();
-      // Jobs often share the image of a database, and have no data in it.
-      Stream<String> paths = ServiceMode.of(spec).job() ? Stream.empty() : declared.get(container.getImage()).join().stream();
-      paths.filter(path -> container.getMountsList().stream().noneMatch(mount -> isRelated(mount, path)))
-          .forEach(path -> warnings.add(project.problem("has an image with the volume " + path + ", which is empty for each new"
-              + " task: to keep its data, mount a named volume there", "services", wanted.source(name).name())));
-    });
+    Map<String, ServiceSpec> before = Map.copyOf(wanted.services);
+    // Jobs often share the image of a database, and have no data in it.
+    wanted.services.replaceAll((name, spec) -> ServiceMode.of(spec).job() || Schedule.isSet(spec.getAnnotations()) ? spec
+        : declared.get(image(spec)).join().map(paths -> follow(name, spec, paths, makesHomes)).orElse(spec));
+    return !before.equals(wanted.services);
+  }
+
+  private ServiceSpec follow(String name, ServiceSpec spec, List<String> paths, BooleanSupplier makesHomes) {
+    List<Mount> mounts = new ArrayList<>(mounts(spec));
+    mounts.removeIf(mount -> isFromImage(mount) && !paths.contains(mount.getTarget()));
+    for (String path : paths.stream().filter(path -> !covers(spec, path)).toList()) {
+      // A service that runs would be restarted by a new mount, and lose what it has.
+      if (spec.hasReplicated() && !stored.containsKey(name) && makesHomes.getAsBoolean()) {
+        Mount.Builder mount = Mount.newBuilder().setType(Mount.Type.VOLUME).setSource(SlotVolumes.template(name, path));
+        mount.setTarget(path).getVolumeOptionsBuilder().putLabels(VolumeNames.LABEL, FROM_IMAGE)
+            .putLabels(Stack.LABEL, project.name());
+        mounts.add(mount.build());
+      } else {
+        warnings.add(project.problem("has an image with the volume " + path + ", which is empty for each new task: to keep its"
+            + " data, mount a named volume there", "services", wanted.source(name).name()));
+      }
+    }
+    return with(spec, mounts);
+  }
+
+  List<Problem> warnings() {
     return warnings;
   }
 
-  /** A mount within the volume shows that the user knows where the data is. */
-  private static boolean isRelated(Mount mount, String path) {
-    return Path.of(mount.getTarget()).startsWith(path);
+  private static boolean isFromImage(Mount mount) {
+    return mount.getVolumeOptions().getLabelsOrDefault(VolumeNames.LABEL, "").equals(FROM_IMAGE);
   }
 
-  private static List<String> declared(ImagesBlockingStub nodes, String image) {
+  /** A mount within the volume shows that the user knows where the data is. */
+  private static boolean covers(ServiceSpec spec, String path) {
+    return mounts(spec).stream().anyMatch(mount -> Path.of(mount.getTarget()).startsWith(path));
+  }
+
+  private static List<Mount> mounts(ServiceSpec spec) {
+    return spec.getTask().getContainer().getMountsList();
+  }
+
+  private static String image(ServiceSpec spec) {
+    return spec.getTask().getContainer().getImage();
+  }
+
+  private static ServiceSpec with(ServiceSpec spec, List<Mount> mounts) {
+    ServiceSpec.Builder changed = spec.toBuilder();
+    changed.getTaskBuilder().getContainerBuilder().clearMounts().addAllMounts(mounts);
+    return changed.build();
+  }
+
+  /** Empty if no node has the image. */
+  private static Optional<List<String>> declared(ImagesBlockingStub nodes, String image) {
     try {
-      return nodes.describe(DescribeImageRequest.newBuilder().setReference(image).setBrief(true).build()).getImagesList().stream()
-          .flatMap(found -> found.getVolumesList().stream()).distinct().sorted().toList();
+      List<ImageDescription> found =
+          nodes.describe(DescribeImageRequest.newBuilder().setReference(image).setBrief(true).build()).getImagesList();
+      return found.isEmpty() ? Optional.empty() : Optional.of(found.stream().flatMap(one -> one.getVolumesList().stream())
+          .filter(path -> path.matches("/\\P{Cc}+") && TEMPORARY.stream().noneMatch(Path.of(path)::startsWith))
+          .map(path -> Path.of(path).normalize().toString()).distinct().sorted().toList());
     } catch (StatusRuntimeException unanswered) {
-      return List.of();
+      return Optional.empty();
     }
   }
 }

@@ -27,9 +27,7 @@ import io.swarmd.swarmctl.connection.Destination;
 import io.swarmd.swarmctl.service.progress.StackProgress;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -52,6 +50,7 @@ final class StackDeployment {
     this.in = in;
     this.project = project;
     wanted = new StackSpecs(project, problems);
+    wanted.warnings.forEach(this::warn);
     refuseProblems();
     stored = new StoredStack(in, project, wanted);
     check = new DeployCheck(project, wanted, stored, problems);
@@ -76,7 +75,8 @@ final class StackDeployment {
 
   private void deploy() {
     boolean isOnNode = Destination.isThisMachine(in.address(), name -> in.variable(name).orElse(null));
-    ProjectBinds binds = translateBinds(path -> allowedPaths().map(allowed -> allowed.contains(path)).orElse(isOnNode));
+    Optional<Set<Path>> allowed = allowedPaths();
+    ProjectBinds binds = translateBinds(path -> allowed.map(paths -> paths.contains(path)).orElse(isOnNode));
     FirstHealthCheck.waitFor(in, wanted.services);
     check.checkStored();
     refuseProblems();
@@ -92,16 +92,20 @@ final class StackDeployment {
         warn(changed);
       }
     });
-    StackVolumes volumes = StackVolumes.check(in, project, wanted.services, stored.services);
+    ImageVolumes ofImages = new ImageVolumes(project, wanted, stored.services);
+    ofImages.keepStored();
+    StackVolumes volumes = new StackVolumes(in, project, wanted.services, stored.services);
+    volumes.check();
 
     boolean isDryRun = in.on(StackCommands.DRY_RUN.name());
     ServiceImages images = new ServiceImages(in, project, !isDryRun);
     wanted.services.replaceAll((name, spec) ->
         images.choose(wanted.source(name), spec, Optional.ofNullable(stored.services.get(name)).map(Service::getSpec)));
     // Members may not ask nodes about images.
-    if (allowedPaths().isEmpty()) {
-      ImageVolumes.warnings(in, project, wanted).forEach(this::warn);
+    if (allowed.isEmpty() && ofImages.follow(in, () -> olderManager().isEmpty())) {
+      volumes.check();
     }
+    ofImages.warnings().forEach(this::warn);
     if (isDryRun) {
       DeployPreview preview = new DeployPreview(wanted, stored, sameSecrets, images.unbuilt());
       List<String> lines = new ArrayList<>();
@@ -130,15 +134,19 @@ final class StackDeployment {
   }
 
   private ProjectBinds translateBinds(Predicate<Path> mayUseInPlace) {
-    Map<Path, Boolean> known = new HashMap<>();
-    ProjectBinds binds = new ProjectBinds(project, wanted, stored, path -> known.computeIfAbsent(path, mayUseInPlace::test),
-        in.on(StackCommands.SEND_FILES.name()), this::noFolders, problems);
+    ProjectBinds binds = new ProjectBinds(project, wanted, stored, mayUseInPlace, in.on(StackCommands.SEND_FILES.name()),
+        this::noFolders, problems);
     binds.translate();
     return binds;
   }
 
   /** Says why the cluster cannot take packed folders. Users who see no nodes get the managers' refusal instead. */
   private Optional<String> noFolders() {
+    return olderManager().or(() -> Optional.of("no node has both swarmd and a Docker Engine")
+        .filter(_ -> !nodes.isEmpty() && nodes.stream().noneMatch(NodeRules::unpacksFolders)));
+  }
+
+  private Optional<String> olderManager() {
     if (nodes == null) {
       try {
         nodes = in.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList();
@@ -146,9 +154,7 @@ final class StackDeployment {
         nodes = List.of();
       }
     }
-    return new Need(Release.FOURTH, "that").refusal(nodes.stream().filter(node -> node.getRole() == NodeRole.MANAGER).toList())
-        .or(() -> Optional.of("no node has both swarmd and a Docker Engine")
-            .filter(_ -> !nodes.isEmpty() && nodes.stream().noneMatch(NodeRules::unpacksFolders)));
+    return new Need(Release.FOURTH, "that").refusal(nodes.stream().filter(node -> node.getRole() == NodeRole.MANAGER).toList());
   }
 
   /** The paths that a member of a team may mount; empty for users who may mount all. */

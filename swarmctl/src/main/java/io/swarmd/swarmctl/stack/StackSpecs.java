@@ -18,6 +18,7 @@ import io.swarmd.compose.project.Project;
 import io.swarmd.compose.project.Service;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.startorder.StartOrder;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +34,7 @@ final class StackSpecs {
   static final String BRIDGE = "bridge";
 
   /** Each comes after those that it waits for. */
+  final List<Problem> warnings = new ArrayList<>();
   final Map<String, ServiceSpec> services = new LinkedHashMap<>();
   /** Without external ones, as are the others. */
   final Map<String, NetworkSpec> networks = new LinkedHashMap<>();
@@ -69,7 +71,9 @@ final class StackSpecs {
   private void addServices() {
     Map<String, ServiceSpec> unordered = new LinkedHashMap<>();
     project.services().forEach((key, service) -> {
-      ServiceSpec spec = new ServiceTranslation(project, service, problems).spec();
+      ServiceTranslation translation = new ServiceTranslation(project, service, problems);
+      ServiceSpec spec = translation.spec();
+      warnings.addAll(translation.warnings());
       unordered.put(spec.getAnnotations().getName(), spec);
       origins.put(List.of(SERVICE, spec.getAnnotations().getName()), List.of("services", key));
     });

@@ -19,9 +19,11 @@ import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.connection.Destination;
 import io.swarmd.swarmctl.volume.LocalVolumes;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -32,9 +34,11 @@ final class StackVolumes {
   private final Project project;
   private final Map<String, ServiceSpec> wanted;
   private final Map<String, Service> stored;
+  private final Set<String> warned = new HashSet<>();
   private List<HomePlan.Group> groups = List.of();
 
-  private StackVolumes(Invocation in, Project project, Map<String, ServiceSpec> wanted, Map<String, Service> stored) {
+  /** @param wanted the specs by name. Their nameless volumes get names here, so the map has to be the one that is deployed. */
+  StackVolumes(Invocation in, Project project, Map<String, ServiceSpec> wanted, Map<String, Service> stored) {
     this.in = in;
     this.project = project;
     this.wanted = wanted;
@@ -42,18 +46,12 @@ final class StackVolumes {
   }
 
   /**
-   * Asks the nodes what they have, and prints warnings. Changes nothing in the cluster.
+   * Asks the nodes what they have, and prints warnings. Changes nothing in the cluster. Call it again if the mounts change.
    *
-   * @param wanted the specs by name. Their nameless volumes get names here, so the map has to be the one that is deployed.
    * @throws CommandException if a task could start without its data, or beside another container that writes to it
    */
-  static StackVolumes check(Invocation in, Project project, Map<String, ServiceSpec> wanted, Map<String, Service> stored) {
-    StackVolumes volumes = new StackVolumes(in, project, wanted, stored);
-    volumes.check();
-    return volumes;
-  }
-
-  private void check() {
+  void check() {
+    groups = List.of();
     List<String> names = wanted.values().stream().map(spec -> withNames(spec, true)).flatMap(spec -> mounts(spec).stream()
             .filter(mount -> mount.getType() == Mount.Type.VOLUME || isInProject(mount) && !isSettingsFromBefore(mount))
             .flatMap(mount -> VolumeNames.mounted(mount, spec).stream()))
@@ -74,7 +72,7 @@ final class StackVolumes {
       List<String> local = wanted.values().stream().flatMap(spec -> VolumeNames.of(spec).stream())
           .filter(name -> !VolumeNames.isFolder(name)).distinct().toList();
       if (nodes.size() > 1 && !local.isEmpty()) {
-        in.warn(List.of("tasks may start on a node that lacks the data of " + String.join(", ", local) + ": " + noHomes));
+        warn(List.of("tasks may start on a node that lacks the data of " + String.join(", ", local) + ": " + noHomes));
       }
       return;
     }
@@ -84,7 +82,7 @@ final class StackVolumes {
     if (!plan.refusals().isEmpty()) {
       throw new CommandException(String.join("\n", plan.refusals()) + "\nNothing was changed.");
     }
-    in.warn(plan.warnings());
+    warn(plan.warnings());
     groups = plan.groups();
     if (groups.stream().anyMatch(group -> !group.fresh().isEmpty())) {
       checkLeftBehind(names);
@@ -109,7 +107,7 @@ final class StackVolumes {
           });
       if (old.getUsersList().stream().allMatch(user -> stored.containsKey(user.getServiceName()))
           && wanted.values().stream().noneMatch(spec -> VolumeNames.of(spec).contains(name))) {
-        in.warn(List.of("the stack no longer mounts " + what + ", whose data stays there: \"swarmctl volume forget " + name
+        warn(List.of("the stack no longer mounts " + what + ", whose data stays there: \"swarmctl volume forget " + name
             + "\" ends this warning"));
       }
     }
@@ -166,7 +164,7 @@ final class StackVolumes {
 
   private void warnOfNameless(ServiceSpec spec) {
     if (spec.hasReplicated() && !Schedule.isSet(spec.getAnnotations()) && !Sticky.isOn(spec)) {
-      in.warn(mounts(spec).stream().filter(mount -> SlotVolumes.isNameless(mount) && !VolumeNames.hasOptedOut(mount)
+      warn(mounts(spec).stream().filter(mount -> SlotVolumes.isNameless(mount) && !VolumeNames.hasOptedOut(mount)
               && storedMount(spec, mount.getTarget()).isPresent())
           .map(mount -> "each new task of " + spec.getAnnotations().getName() + " has an empty volume at " + mount.getTarget()
               + ": save what is there, and give the volume a name").toList());
@@ -177,7 +175,7 @@ final class StackVolumes {
   private void warnOfFolders(ServiceSpec spec, boolean homes) {
     for (Mount mount : mounts(spec)) {
       if (isInProject(mount) && !mount.getReadonly() && !(homes && VolumeNames.followsHome(mount, spec))) {
-        in.warn(List.of(spec.getAnnotations().getName() + " mounts " + mount.getSource()
+        warn(List.of(spec.getAnnotations().getName() + " mounts " + mount.getSource()
             + " of the node that runs the task: each node has its own data there"));
       }
     }
@@ -206,5 +204,9 @@ final class StackVolumes {
   private static String place(String name, String node, HomePlan.Group group) {
     return VolumeNames.describe(name) + " on "
         + (!node.isEmpty() ? node : group.users().size() > 1 ? "one node that suits its services" : "the node of its first task");
+  }
+
+  private void warn(List<String> warnings) {
+    in.warn(warnings.stream().filter(warned::add).toList());
   }
 }

@@ -81,6 +81,21 @@ class VolumeHomesTest {
   }
 
   @Test
+  void replicaThatIsAddedLaterGetsAHome() {
+    start(1);
+    deploy(spec("db", "data.{{.Task.Slot}}"));
+    update("db", spec -> spec.getReplicatedBuilder().setReplicas(2));
+    pass(WHILE);
+    String home = home("data.2");
+    assertThat(home).isNotEmpty().isNotEqualTo(home("data.1"));
+
+    cluster.crash(worker(home), true);
+    pass(WHILE);
+
+    assertThat(errors()).contains("waits for host-" + home + ", which has volume data.2: it is down");
+  }
+
+  @Test
   void newServiceWaitsForTheTaskOfTheRemovedOne() {
     start(1);
     deploy(spec("db", "data"));

@@ -25,9 +25,18 @@ public final class Homes {
 
   /** The home that counts for one mount of a task. */
   public static Optional<VolumeHome> of(Task task, Mount mount, StoreView view) {
-    return VolumeNames.mounted(mount, task.getServiceAnnotations(), task.getSlot()).flatMap(name -> named(name, view))
+    return VolumeNames.mounted(mount, task.getServiceAnnotations(), task.getSlot())
+        .flatMap(name -> named(name, view).or(() -> ofAddedSlot(name, task, mount, view)))
         .filter(_ -> VolumeNames.followsHome(mount, view.get(Table.SERVICE, task.getServiceId()).map(Service::getSpec)
             .orElse(ServiceSpec.getDefaultInstance())));
+  }
+
+  /** A replica that was added after the deploy gets a home if the first one has one. The scheduler stores it. */
+  private static Optional<VolumeHome> ofAddedSlot(String name, Task task, Mount mount, StoreView view) {
+    return task.getSlot() < 2 || task.hasJobIteration() || !VolumeNames.isOfSlot(mount) || !VolumeNames.isValid(name)
+        ? Optional.empty()
+        : VolumeNames.mounted(mount, task.getServiceAnnotations(), 1).flatMap(first -> named(first, view))
+            .map(_ -> VolumeHome.undecided(name));
   }
 
   /** The homes of a task's volumes and folders, in the order of its mounts. */
