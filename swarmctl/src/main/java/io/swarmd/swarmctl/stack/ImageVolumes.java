@@ -36,8 +36,6 @@ final class ImageVolumes {
   private static final int LONGEST_SECONDS = 3;
   /** Programs expect to lose what is here, and a home would cost them their failover. */
   private static final List<String> TEMPORARY = List.of("/tmp", "/run", "/var/tmp", "/var/run", "/var/cache", "/var/log");
-  /** The value of the volume's label by which later deploys know that the file never had it. */
-  private static final String FROM_IMAGE = "image";
 
   private final Project project;
   private final StackSpecs wanted;
@@ -53,7 +51,8 @@ final class ImageVolumes {
   /** Keeps what earlier deploys added, also if nobody can say now what the image declares. */
   void keepStored() {
     wanted.services.replaceAll((name, spec) -> !stored.containsKey(name) ? spec : with(spec, Stream.concat(mounts(spec).stream(),
-        mounts(stored.get(name).getSpec()).stream().filter(old -> isFromImage(old) && !covers(spec, old.getTarget()))).toList()));
+        mounts(stored.get(name).getSpec()).stream()
+            .filter(old -> isFromImage(name, old) && !covers(spec, old.getTarget()))).toList()));
   }
 
   /**
@@ -76,12 +75,12 @@ final class ImageVolumes {
 
   private ServiceSpec follow(String name, ServiceSpec spec, List<String> paths, BooleanSupplier makesHomes) {
     List<Mount> mounts = new ArrayList<>(mounts(spec));
-    mounts.removeIf(mount -> isFromImage(mount) && !paths.contains(mount.getTarget()));
+    mounts.removeIf(mount -> isFromImage(name, mount) && !paths.contains(mount.getTarget()));
     for (String path : paths.stream().filter(path -> !covers(spec, path)).toList()) {
       // A service that runs would be restarted by a new mount, and lose what it has.
       if (spec.hasReplicated() && !stored.containsKey(name) && makesHomes.getAsBoolean()) {
         Mount.Builder mount = Mount.newBuilder().setType(Mount.Type.VOLUME).setSource(SlotVolumes.template(name, path));
-        mount.setTarget(path).getVolumeOptionsBuilder().putLabels(VolumeNames.LABEL, FROM_IMAGE)
+        mount.setTarget(path).getVolumeOptionsBuilder().putLabels(VolumeNames.LABEL, "true")
             .putLabels(Stack.LABEL, project.name());
         mounts.add(mount.build());
       } else {
@@ -96,8 +95,10 @@ final class ImageVolumes {
     return warnings;
   }
 
-  private static boolean isFromImage(Mount mount) {
-    return mount.getVolumeOptions().getLabelsOrDefault(VolumeNames.LABEL, "").equals(FROM_IMAGE);
+  /** Files have no reason to write the label's default on a volume without a name, so it marks what was added here. */
+  private static boolean isFromImage(String service, Mount mount) {
+    return mount.getVolumeOptions().getLabelsOrDefault(VolumeNames.LABEL, "").equals("true")
+        && mount.getSource().equals(SlotVolumes.template(service, mount.getTarget()));
   }
 
   /** A mount within the volume shows that the user knows where the data is. */

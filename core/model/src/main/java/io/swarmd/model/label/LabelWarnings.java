@@ -3,6 +3,7 @@ package io.swarmd.model.label;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.label.Label.Target;
+import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.text.ClosestWord;
 import io.swarmd.model.text.VisibleText;
 import java.util.Comparator;
@@ -63,7 +64,8 @@ public final class LabelWarnings {
     }
     // For a setting, a blank value means that it is not set, and managers reject other wrong values.
     return !label.isSwitch() || label.setting().isPresent() || KnownLabels.isBoolean(value) ? Optional.empty()
-        : Optional.of(": '" + quoted(value) + "' counts as false: write true or false");
+        : Optional.of(": '" + quoted(value) + "' counts as " + label.name().equals(VolumeNames.LABEL)
+            + ": write true or false");
   }
 
   private static String suggestion(Target target, String name, Comparator<Label> order) {

@@ -31,6 +31,7 @@ class LabelWarningsTest {
       NODE | swarmd.disk.full | no | " has no effect on a node: only swarmd sets it"
       CONFIG | swarmd.registry | ghcr.io | " has no effect on a config: set it on a secret"
       SERVICE | swarmd.rebalance | yes | ": 'yes' counts as false: write true or false"
+      VOLUME | swarmd.home | no | ": 'no' counts as true: write true or false"
       NODE | swarmd.relay | "" | ": '' counts as false: write true or false"
       """)
   void aLabelWithoutEffectGetsAWarning(Target target, String name, String value, String warning) {
