@@ -15,6 +15,7 @@ import io.swarmd.model.resource.GenericResources;
 import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.update.SpecChange;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
@@ -118,14 +119,7 @@ public final class ConstraintEnforcer extends Reconciler<String> {
         ? found.getSpec().getTask() : found.getPreviousSpec().getTask()).orElse(task.getSpec());
     Predicate<TaskSpec> met = spec ->
         ServiceConstraints.of(spec).and(Teams.of(task, view).map(TeamNodes::constraints).orElse(List.of())).met(node);
-    return met.test(asking) || service.filter(ConstraintEnforcer::hasUnfinishedUpdate).isPresent() && met.test(task.getSpec());
-  }
-
-  private static boolean hasUnfinishedUpdate(Service service) {
-    return switch (service.getUpdateStatus().getState()) {
-      case UPDATING, PAUSED, ROLLBACK_STARTED, ROLLBACK_PAUSED -> true;
-      default -> false;
-    };
+    return met.test(asking) || service.filter(SpecChange::isUpdating).isPresent() && met.test(task.getSpec());
   }
 
   private static boolean holds(Available left, Resources reserved, List<GenericResource> assigned) {
