@@ -69,6 +69,7 @@
     <ratis.version>3.3.0</ratis.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <nimbus.version>10.10</nimbus.version>
+    <acme4j.version>4.0.0</acme4j.version>
     <conscrypt.version>2.9.0</conscrypt.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <picocli.version>4.7.7</picocli.version>
@@ -223,6 +224,11 @@
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
         <version>${nimbus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.shredzone.acme4j</groupId>
+        <artifactId>acme4j-client</artifactId>
+        <version>${acme4j.version}</version>
       </dependency>
       <dependency>
         <groupId>org.conscrypt</groupId>

@@ -70,6 +70,12 @@ groups:
         annotations:
           summary: The leader changes again and again, or managers lose touch with each other.
 
+      - alert: SwarmRouteFails
+        expr: swarm_route_problem == 1
+        for: 15m
+        annotations:
+          summary: "{{ $labels.route }} does not work, or its certificate is overdue: swarmctl route ls says why."
+
       - alert: SwarmAuditFails
         expr: swarm_audit_failing == 1 or increase(swarm_audit_entries_lost_total[10m]) > 0
         annotations:

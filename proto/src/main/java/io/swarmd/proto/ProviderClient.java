@@ -75,6 +75,11 @@ public final class ProviderClient implements AutoCloseable {
     return new ProviderClient(authorities, Optional.empty(), LEADER_TIMEOUT.plus(TIMEOUT));
   }
 
+  /** For a library that makes its own requests, with the same CAs and proxy. */
+  public HttpClient http() {
+    return client;
+  }
+
   /** @param authorities PEM; empty for those of the machine */
   public static TrustManager[] trusting(String authorities) throws GeneralSecurityException, IOException {
     return TrustedAuthorities.of(authorities);

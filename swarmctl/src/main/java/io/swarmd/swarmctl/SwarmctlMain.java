@@ -25,6 +25,7 @@ import io.swarmd.swarmctl.network.NetworkCommands;
 import io.swarmd.swarmctl.node.NodeCommands;
 import io.swarmd.swarmctl.reach.PortForward;
 import io.swarmd.swarmctl.registry.RegistryCommands;
+import io.swarmd.swarmctl.route.RouteCommands;
 import io.swarmd.swarmctl.service.ServiceCommands;
 import io.swarmd.swarmctl.stack.StackCommands;
 import io.swarmd.swarmctl.task.TaskCommands;
@@ -84,7 +85,8 @@ public final class SwarmctlMain {
   static Catalogue catalogue(Function<String, String> environment) {
     Supplier<Catalogue> whole = () -> catalogue(environment);
     return new Catalogue(NAME, "Control a swarm cluster", Program.flags(environment), FIRST_STEPS, List.of(
-        Section.of("What runs", ServiceCommands.group(), StackCommands.group(), TaskCommands.group(), PortForward.command()),
+        Section.of("What runs", ServiceCommands.group(), StackCommands.group(), TaskCommands.group(), RouteCommands.group(),
+            PortForward.command()),
         Section.of("What it is given", DependencyCommands.configs(), ImageCommands.group(), NetworkCommands.group(),
             RegistryCommands.group(), DependencyCommands.secrets(), VolumeCommands.group()),
         Section.of("The swarm itself", AccessCommands.group(), AuditCommand.command(),

@@ -12,13 +12,13 @@ import io.swarmd.network.tunnel.NodeTunnel;
 import io.swarmd.network.vip.VirtualIps;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,6 +74,7 @@ final class NetworkReconciler {
   /** Nodes that this one exchanges images with. Messages name only those that its tasks need. The last used stay. */
   private final Map<String, NetworkNode> imageNodes = new LruCache<>(MAX_IMAGE_NODES);
   private Node node = Node.getDefaultInstance();
+  private final Set<Consumer<ClusterNetworks>> doors = new HashSet<>();
   private final Set<Deletion> deletions = new HashSet<>();
   private boolean restoring;
   private int foreignChanges;
@@ -113,6 +114,16 @@ final class NetworkReconciler {
       }
       scheduleWrite();
     }
+  }
+
+  /** Passes the state to a door, now and after each change. */
+  void addDoor(Consumer<ClusterNetworks> door) {
+    doors.add(door);
+    door.accept(namesState);
+  }
+
+  void removeDoor(Consumer<ClusterNetworks> door) {
+    doors.remove(door);
   }
 
   void configure(Node known) {
@@ -160,6 +171,7 @@ final class NetworkReconciler {
       if (state != namesState) {
         helpers.names().update(state);
         helpers.listener().ifPresent(listener -> listener.update(state));
+        doors.forEach(door -> door.accept(state));
         namesState = state;
       }
       tasks.update(state);
@@ -347,65 +359,6 @@ final class NetworkReconciler {
   void reset() {
     tasks.dropPool();
     state = ClusterNetworks.NOTHING;
-  }
-
-  /**
-   * Tasks that are about to be stopped. Managers announce to all nodes that a task takes no new connections before they tell its
-   * own node to stop it. So once this node has the announcement, the other nodes need only a moment more. Not thread-safe: runs
-   * on one loop.
-   */
-  static final class Withdrawals {
-
-    /** Time for the other nodes to receive the same message and to write their rules. */
-    static final Duration PROPAGATION_DELAY = Duration.ofMillis(500);
-
-    /** The limit when no manager announces anything, for example when the node itself is stopped. */
-    static final Duration MAX_WAIT = Duration.ofSeconds(3);
-
-    private final EventLoop loop;
-    private final Map<String, Leaving> leaving = new HashMap<>();
-
-    /** @param done completes when new connections go to other tasks */
-    private record Leaving(OpenTask task, CompletableFuture<Void> done, boolean settling) {}
-
-    Withdrawals(EventLoop loop) {
-      this.loop = loop;
-    }
-
-    boolean has(String taskId) {
-      return leaving.containsKey(taskId);
-    }
-
-    /** Completes when the task may be stopped. Further calls return the same future. */
-    CompletableFuture<Void> begin(OpenTask task, ClusterNetworks state) {
-      String id = task.task().getId();
-      if (!has(id)) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        leaving.put(id, new Leaving(task, done, false));
-        loop.schedule(MAX_WAIT, () -> done.complete(null));
-        update(state);
-      }
-      return leaving.get(id).done();
-    }
-
-    /** Applies the latest state from the managers. */
-    void update(ClusterNetworks state) {
-      leaving.replaceAll((id, task) -> {
-        if (task.settling() || task.task().isServing(state)) {
-          return task;
-        }
-        loop.schedule(PROPAGATION_DELAY, () -> task.done().complete(null));
-        return new Leaving(task.task(), task.done(), true);
-      });
-    }
-
-    /** Removes a task that has ended. */
-    void end(String taskId) {
-      Leaving ended = leaving.remove(taskId);
-      if (ended != null) {
-        ended.done().complete(null);
-      }
-    }
   }
 
   /**

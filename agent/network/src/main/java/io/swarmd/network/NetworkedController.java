@@ -2,26 +2,20 @@ package io.swarmd.network;
 
 import io.swarmd.agent.access.TaskAccess;
 import io.swarmd.agent.access.TaskConnection;
+import io.swarmd.agent.exec.ForwardingController;
 import io.swarmd.agent.exec.TaskController;
-import io.swarmd.agent.exec.TaskLogs;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.agent.network.TaskNetworks;
-import io.swarmd.api.ContainerStatus;
-import io.swarmd.api.PortStatus;
-import io.swarmd.api.Task;
 import io.swarmd.api.v1.EngineCall;
 import io.swarmd.api.v1.NetworkProbe;
 import io.swarmd.api.v1.NetworkProbeResult;
 import io.swarmd.api.v1.TaskCommand;
-import io.swarmd.api.v1.TaskCounters;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -29,29 +23,18 @@ import java.util.stream.Stream;
  * Controls a task that is in networks. Before the task is stopped, new connections go elsewhere. Its end is reported only after
  * its addresses are released, because managers may then assign them to other tasks.
  */
-final class NetworkedController implements TaskController {
+final class NetworkedController extends ForwardingController {
 
   private final String taskId;
-  private final TaskController controller;
   private final TaskNetworks networks;
   private final Executor blocking;
   private volatile boolean released;
 
   NetworkedController(String taskId, TaskController controller, TaskNetworks networks, Executor blocking) {
+    super(controller);
     this.taskId = taskId;
-    this.controller = controller;
     this.networks = networks;
     this.blocking = blocking;
-  }
-
-  @Override
-  public void update(Task task) {
-    controller.update(task);
-  }
-
-  @Override
-  public void onProgress(Consumer<String> listener) {
-    controller.onProgress(listener);
   }
 
   @Override
@@ -133,43 +116,8 @@ final class NetworkedController implements TaskController {
   }
 
   @Override
-  public Optional<ContainerStatus> containerStatus() {
-    return controller.containerStatus();
-  }
-
-  @Override
-  public Optional<PortStatus> portStatus() {
-    return controller.portStatus();
-  }
-
-  @Override
-  public Optional<TaskLogs> logs() {
-    return controller.logs();
-  }
-
-  @Override
   public Optional<TaskAccess> access() {
     return controller.access().map(access -> new NetworkedAccess(access, taskId, networks));
-  }
-
-  @Override
-  public boolean isMeasured() {
-    return controller.isMeasured();
-  }
-
-  @Override
-  public Optional<TaskCounters> counters() {
-    return controller.counters();
-  }
-
-  @Override
-  public Optional<Instant> startedAt() {
-    return controller.startedAt();
-  }
-
-  @Override
-  public void close() {
-    controller.close();
   }
 
   /** Adds tests of the task's networks to the access that its executor gives. */

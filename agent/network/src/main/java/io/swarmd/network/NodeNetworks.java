@@ -28,6 +28,7 @@ import io.swarmd.network.overlay.Families;
 import io.swarmd.network.overlay.Leg;
 import io.swarmd.network.overlay.LocalOverlay;
 import io.swarmd.network.probe.NetworkProber;
+import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.tunnel.NodeTunnel;
 import io.swarmd.network.vip.VirtualIps;
 import java.io.IOException;
@@ -36,10 +37,12 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -201,6 +204,26 @@ public final class NodeNetworks implements TaskNetworks {
       ProcessNetwork network = tasks.open(task);
       reconciler.opened(task.getId());
       return network;
+    });
+  }
+
+  /** Calls the listener on the networks' loop with the state, and after each change. The result ends that. */
+  public Runnable follow(Consumer<ClusterNetworks> door) {
+    loop.execute(() -> reconciler.addDoor(door));
+    return () -> loop.execute(() -> reconciler.removeDoor(door));
+  }
+
+  /**
+   * Connects a door, which was opened without them, to the networks of its task and to no others. Blocks.
+   *
+   * @return for each of these networks, why it could not be joined; empty if it was
+   */
+  public Map<String, String> connectDoor(Task door) {
+    return onLoop(() -> {
+      reconciler.scheduleCleanup();
+      return DoorLegs.update(door, tasks.get(door.getId())
+          .orElseThrow(() -> new IllegalStateException("its network is not open")),
+          tasks);
     });
   }
 

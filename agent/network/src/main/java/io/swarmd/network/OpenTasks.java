@@ -124,13 +124,17 @@ final class OpenTasks {
   private void join(Task task, NetworkNamespace namespace) {
     int number = 0;
     for (NetworkAttachment attachment : RequiredNetworks.overlays(task)) {
-      LocalOverlay overlay = overlays.getOrCreate(attachment.getNetwork());
-      String link = link(number++);
-      List<KernelObject> wanted = new ArrayList<>(new Leg(attachment.getAddressesList()).at(link, overlay.mtu()));
-      NetworkTraits.otherSubnets(attachment.getNetwork(), attachment.getAddressesList())
-          .forEach(subnet -> wanted.add(new Route(Route.MAIN, subnet, Optional.empty(), link)));
-      overlay.join(port(task.getId()), namespace, link, wanted);
+      join(task.getId(), namespace, attachment, link(number++));
     }
+  }
+
+  /** Gives a process an interface in one network, unless it has it. */
+  void join(String taskId, NetworkNamespace namespace, NetworkAttachment attachment, String link) {
+    LocalOverlay overlay = overlays.getOrCreate(attachment.getNetwork());
+    List<KernelObject> wanted = new ArrayList<>(new Leg(attachment.getAddressesList()).at(link, overlay.mtu()));
+    NetworkTraits.otherSubnets(attachment.getNetwork(), attachment.getAddressesList())
+        .forEach(subnet -> wanted.add(new Route(Route.MAIN, subnet, Optional.empty(), link)));
+    overlay.join(port(taskId), namespace, link, wanted);
   }
 
   /** Returns the name of a process's interface in one of its networks. */

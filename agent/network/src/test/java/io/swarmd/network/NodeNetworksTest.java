@@ -15,7 +15,6 @@ import io.swarmd.api.PortConfig;
 import io.swarmd.api.Task;
 import io.swarmd.loop.RealEnvironment;
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.network.NetworkReconciler.Withdrawals;
 import io.swarmd.network.kernel.FakeKernel;
 import io.swarmd.network.kernel.FakeNamespace;
 import io.swarmd.network.kernel.Forwarding;

@@ -68,7 +68,7 @@ public interface TaskNetworks extends AutoCloseable {
 
   /**
    * Removes a task that is about to be stopped from names, virtual IPs and published ports. Completes when other nodes have had
-   * time to stop sending new connections, but always within a short time.
+   * time to stop sending new connections, and doors have finished their requests or the task's grace period has passed.
    */
   CompletableFuture<Void> withdraw(String taskId);
 

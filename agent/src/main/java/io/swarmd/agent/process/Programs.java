@@ -6,15 +6,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Finds programs on the search path, as a shell does. */
-final class Programs {
+public final class Programs {
 
   /** The search path of tasks that do not set one, as in most images. */
-  static final String DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+  public static final String DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
   private Programs() {}
 
   /** The full path of a program. A name with a slash is resolved from the root directory only. */
-  static Optional<Path> find(String name, String searchPath) {
+  public static Optional<Path> find(String name, String searchPath) {
     Stream<Path> places = name.contains("/")
         ? Stream.of(Path.of("/").resolve(name))
         : Stream.of(searchPath.split(":")).filter(place -> !place.isEmpty()).map(place -> Path.of(place, name));

@@ -21,6 +21,8 @@ import io.swarmd.api.VolumeSecret;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.rollout.SlotVersions;
+import io.swarmd.model.route.Route;
+import io.swarmd.model.route.TraefikLabels;
 import io.swarmd.model.startorder.StartOrder;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +75,13 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
       s -> keys(StartOrder.of(s.getSpec().getAnnotations()), other -> nameKey(other.name(s.getSpec().getAnnotations()))));
   /** By the ports that it asks for or was given, of any protocol. Keys are made by {@link #portKeys}. */
   public static final Index<Service> SERVICE_BY_PORT = new Index<>(Table.SERVICE, "port", Index::ports);
+  /** The one key of {@link #SERVICE_BY_ROUTE}. */
+  public static final String ROUTED = "routed";
+  /** Services with routes, also those in Traefik's labels. Others have no key. */
+  public static final Index<Service> SERVICE_BY_ROUTE = new Index<>(Table.SERVICE, "route",
+      s -> s.getSpec().getAnnotations().containsLabels(Route.LABEL) || TraefikLabels.isEnabled(s.getSpec().getAnnotations())
+          ? List.of(ROUTED) : List.of());
+
   public static final Index<Volume> VOLUME_BY_SECRET = new Index<>(Table.VOLUME, "secret",
       v -> keys(v.getSpec().getSecretsList(), VolumeSecret::getSecret));
   /** Former secrets by the name they had; see {@link Table#isFormer}. Keys are made by {@link #nameKey}. */
@@ -100,7 +109,7 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   public static final List<Index<?>> ALL = List.of(TASK_BY_SERVICE, TASK_BY_NODE, TASK_BY_SLOT, TASK_BY_NETWORK,
       TASK_BY_SECRET, TASK_BY_CONFIG, TASK_BY_VOLUME, SERVICE_BY_NETWORK, SERVICE_BY_SECRET, SERVICE_BY_CONFIG,
       SERVICE_BY_DEPENDENCY, SERVICE_BY_START_ORDER, RESOURCE_BY_KIND, VOLUME_BY_NODE, VOLUME_BY_SECRET, FORMER_SECRET,
-      FORMER_CONFIG, SECRET_BY_REGISTRY, SERVICE_BY_PORT, NODE_BY_ROLE, HISTORY_BY_DEPENDENCY);
+      FORMER_CONFIG, SECRET_BY_REGISTRY, SERVICE_BY_PORT, NODE_BY_ROLE, HISTORY_BY_DEPENDENCY, SERVICE_BY_ROUTE);
 
   /**
    * The key of a slot in {@link #TASK_BY_SLOT}: service and node, or service and slot number for slots that are not tied to a

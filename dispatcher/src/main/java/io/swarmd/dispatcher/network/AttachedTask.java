@@ -17,6 +17,7 @@ import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.port.HostAddresses;
+import io.swarmd.model.route.Door;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.task.TaskStates;
 import java.util.LinkedHashSet;
@@ -37,7 +38,7 @@ import java.util.stream.Stream;
  */
 record AttachedTask(
     String nodeId, String serviceId, List<NetworkEndpoint> endpoints, List<NetworkEndpoint> own, List<IngressPort> ports,
-    boolean serving) {
+    boolean serving, boolean door) {
 
   /**
    * Empty if the task has no node, has ended, or uses no network.
@@ -61,7 +62,7 @@ record AttachedTask(
                 : with(standby, endpoint(task, attachment, node, serving)), Collectors.toList())));
     List<IngressPort> ports = ingress(task.getEndpoint().getPortsList(), task.getServiceAnnotations());
     AttachedTask attached = new AttachedTask(
-        task.getNodeId(), task.getServiceId(), endpoints.get(false), endpoints.get(true), ports, serving);
+        task.getNodeId(), task.getServiceId(), endpoints.get(false), endpoints.get(true), ports, serving, Door.is(task));
     return Optional.of(attached).filter(some -> !some.networkIds().isEmpty() || !ports.isEmpty());
   }
 
@@ -85,14 +86,17 @@ record AttachedTask(
     List<IngressPort> ports = !NetworkTraits.ingress(attachment.getNetwork()) ? List.of()
         : ingress(task.getEndpoint().getPortsList(), task.getServiceAnnotations()).stream()
             .filter(port -> port.getHostAddressesCount() == 0).toList();
+    // A door only connects to others in the networks of routes.
+    boolean isClient = Door.is(task) && !NetworkTraits.ingress(attachment.getNetwork());
     return NetworkEndpoint.newBuilder()
         .setTaskId(task.getId())
         .setNetworkId(attachment.getNetwork().getId())
         .setServiceId(task.getServiceId())
         .setNodeId(task.getNodeId())
         .addAllAddresses(attachment.getAddressesList())
-        .addAllNames(EndpointNames.of(task, attachment, node))
-        .setServing(serving)
+        .addAllNames(isClient ? List.of() : EndpointNames.of(task, attachment, node))
+        .setServing(serving && !isClient)
+        .setDoor(isClient)
         .addAllIngressPorts(ports)
         .build();
   }
@@ -102,7 +106,8 @@ record AttachedTask(
   }
 
   List<String> networkIds() {
-    return Stream.concat(endpoints.stream(), own.stream()).map(NetworkEndpoint::getNetworkId).toList();
+    Stream<String> ids = Stream.concat(endpoints.stream(), own.stream()).map(NetworkEndpoint::getNetworkId);
+    return (door ? Stream.concat(ids, Stream.of(Topics.DOOR)) : ids).toList();
   }
 
   /** The names under which containers of a network find this one, as with a Docker Engine. Pure. */

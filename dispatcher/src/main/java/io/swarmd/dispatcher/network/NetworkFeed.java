@@ -9,6 +9,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.release.Release;
+import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
@@ -128,7 +129,12 @@ public final class NetworkFeed {
 
     @Override
     public Collection<Table<?>> kinds() {
-      return List.of(Table.CLUSTER, Table.NETWORK, Table.NODE, Table.SERVICE, Table.TASK);
+      return List.of(Table.CLUSTER, Table.NETWORK, Table.NODE, Table.SERVICE, Table.TASK, Table.SECRET, Table.RESOURCE);
+    }
+
+    @Override
+    public boolean isWokenBy(Change<?> change, StoreView after) {
+      return (change.table() != Table.SECRET && change.table() != Table.RESOURCE) || DoorItems.areChangedBy(change, after);
     }
 
     @Override

@@ -2,6 +2,9 @@ package io.swarmd.dispatcher.network;
 
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.v1.CarriedNetwork;
+import io.swarmd.api.v1.DoorCertificate;
+import io.swarmd.api.v1.DoorConfig;
+import io.swarmd.api.v1.DoorRoute;
 import io.swarmd.api.v1.IngressPort;
 import io.swarmd.api.v1.IngressShare;
 import io.swarmd.api.v1.NetworkChange;
@@ -59,6 +62,10 @@ final class Removals {
       case PORT -> port(change.getPort().getProtocol(), change.getPort().getPublishedPort());
       case SHARE -> share(
           change.getShare().getProtocol(), change.getShare().getPublishedPort(), change.getShare().getNodeId());
+      case DOOR -> REMOVED.toBuilder().setDoor(DoorConfig.getDefaultInstance()).build();
+      case ROUTE -> REMOVED.toBuilder().setRoute(DoorRoute.newBuilder().setName(change.getRoute().getName())).build();
+      case CERTIFICATE ->
+          REMOVED.toBuilder().setCertificate(DoorCertificate.newBuilder().setHost(change.getCertificate().getHost())).build();
       case ITEM_NOT_SET -> throw new IllegalArgumentException("a change of nothing");
     };
   }

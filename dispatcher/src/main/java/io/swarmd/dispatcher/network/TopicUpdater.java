@@ -48,6 +48,7 @@ final class TopicUpdater {
   private final GossipRelays gossipRelays = new GossipRelays(topics);
   private final TunnelRelays tunnelRelays = new TunnelRelays();
   private final PublishedServices publishedServices = new PublishedServices(topics, publishedPorts);
+  private final DoorItems doorItems = new DoorItems(topics);
   /** The overlay networks. */
   private final Map<String, Network> networks = new HashMap<>();
 
@@ -83,6 +84,7 @@ final class TopicUpdater {
         update(change.object());
       }
     }
+    doorItems.apply(changes.changes(), view);
     publishRest();
   }
 
@@ -110,6 +112,7 @@ final class TopicUpdater {
     findIngress();
     Stream.of(Table.CLUSTER, Table.NODE, Table.SERVICE, Table.TASK)
         .forEach(table -> now.all(table).forEach(this::update));
+    doorItems.replace(now);
     publishRest();
   }
 

@@ -14,12 +14,16 @@ import java.util.stream.Stream;
 /** All topics, the topics that each node needs, and the changes that were not sent yet. */
 final class Topics {
 
+  /** Stands among the networks of a door, so that its node gets {@link #door} for as long as it has one. */
+  static final String DOOR = "door/";
+
   private final Map<String, Topic> networks = new HashMap<>();
   /** The items that are sent to one node only: its tasks behind published ports, and itself. */
   private final Map<String, Topic> own = new HashMap<>();
   private final Topic ports = new Topic(Optional.empty(), this::nextNumber);
   private final Topic ingressNodes = new Topic(Optional.empty(), this::nextNumber);
   private final Topic ingressTasks = new Topic(Optional.empty(), this::nextNumber);
+  private final Topic door = new Topic(Optional.empty(), this::nextNumber);
   private final Topic tunnels = new Topic(Optional.empty(), this::nextNumber);
   private final Topic tunnelRelays = new Topic(Optional.empty(), this::nextNumber);
   /** The overlay networks that contain Docker Engines. */
@@ -63,6 +67,11 @@ final class Topics {
   /** The tasks behind published ports on nodes that run swarmd. Sent to the nodes that inform Docker Engines. */
   Topic ingressTasks() {
     return ingressTasks;
+  }
+
+  /** Routes and their keys. */
+  Topic door() {
+    return door;
   }
 
   /** All nodes with a tunnel, sent to those that forward packets between them. Empty while there is no need for that. */
@@ -161,6 +170,8 @@ final class Topics {
       network(id).ifPresent(topics::add);
       if (ingressId.equals(Optional.of(id))) {
         topics.add(ingressNodes);
+      } else if (id.equals(DOOR)) {
+        topics.add(door);
       }
     }
     NetworkChange node = Removals.node(nodeId);

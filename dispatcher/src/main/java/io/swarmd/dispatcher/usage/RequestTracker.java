@@ -7,6 +7,7 @@ import io.swarmd.api.v1.ReportUsageRequest;
 import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.rollout.ErrorCounters;
 import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.store.StoreView;
@@ -34,6 +35,10 @@ final class RequestTracker implements RequestCounts {
       return !service.getRollout().hasTrial() ? Optional.empty()
           : Optional.ofNullable(service.getSpec().getAnnotations().getLabelsMap().get(RolloutPolicy.ERRORS))
               .map(label -> new Trial(service.getRollout().getTrial().getVersion(), label));
+    }
+
+    boolean isOfDoors() {
+      return label.strip().equals(ErrorCounters.ROUTE);
     }
   }
 
@@ -70,11 +75,21 @@ final class RequestTracker implements RequestCounts {
       view.get(Table.TASK, counters.getTaskId()).filter(task -> task.getNodeId().equals(nodeId)).map(Task::getServiceId)
           .ifPresent(serviceId -> trials.computeIfAbsent(serviceId, id -> view.get(Table.SERVICE, id).flatMap(Trial::of))
               .ifPresentOrElse(trial -> {
-                answer.putRead(serviceId, trial.label());
+                if (!trial.isOfDoors()) {
+                  answer.putRead(serviceId, trial.label());
+                }
                 take(counters, trial);
               }, () -> tasks.remove(counters.getTaskId())));
     }
     return answer.build();
+  }
+
+  /** Takes the totals of tasks, for those whose service goes by the doors. */
+  void takeFromDoors(Map<String, Counts> totals, StoreView view) {
+    totals.forEach((taskId, counts) -> view.get(Table.TASK, taskId).flatMap(task -> view.get(Table.SERVICE, task.getServiceId()))
+        .flatMap(Trial::of).filter(Trial::isOfDoors).ifPresent(trial -> take(TaskCounters.newBuilder().setTaskId(taskId)
+            .setRequests(CountedRequests.newBuilder().setBad((double) counts.bad()).setAll((double) counts.all())).build(),
+            trial)));
   }
 
   private void take(TaskCounters counters, Trial trial) {

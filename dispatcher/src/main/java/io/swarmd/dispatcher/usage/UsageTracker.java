@@ -13,6 +13,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.rollout.RequestCounts;
+import io.swarmd.model.route.Door;
 import io.swarmd.model.scaling.TaskUse;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Store;
@@ -48,6 +49,7 @@ public final class UsageTracker implements TaskUse {
   private final Store store;
   private final StoredPolicy policy = new StoredPolicy();
   private final RequestTracker requests;
+  private final DoorTracker doors;
   private final Map<String, NodeReport> nodes = new HashMap<>();
   private final Curves serviceCurves = new Curves();
   private final Curves nodeCurves = new Curves();
@@ -68,6 +70,7 @@ public final class UsageTracker implements TaskUse {
   public UsageTracker(Environment environment, Store store) {
     this.environment = environment;
     this.requests = new RequestTracker(environment, EXPIRY);
+    this.doors = new DoorTracker(environment, EXPIRY);
     this.loop = environment.newLoop("usage");
     this.store = store;
     this.recent = new RecentUse(environment, EXPIRY);
@@ -86,6 +89,10 @@ public final class UsageTracker implements TaskUse {
     return requests;
   }
 
+  public DoorTracker doors() {
+    return doors;
+  }
+
   private void take(String nodeId, ReportUsageRequest report) {
     NodeReport last = nodes.getOrDefault(nodeId, new NodeReport(report.getClockNanos(), 0, Map.of()));
     long passed = report.getClockNanos() - last.clockNanos();
@@ -98,6 +105,9 @@ public final class UsageTracker implements TaskUse {
       view.get(Table.TASK, counters.getTaskId()).filter(task -> task.getNodeId().equals(nodeId)).ifPresent(task -> {
         tasks.put(task.getId(), measured(task, last.tasks().get(task.getId()), counters, passed));
         recent.note(task, counters, report.getClockNanos(), view);
+        if (counters.hasDoor() && Door.is(task)) {
+          requests.takeFromDoors(doors.take(task.getId(), counters.getDoor(), report.getClockNanos()), view);
+        }
       });
     }
     nodes.put(nodeId, new NodeReport(report.getClockNanos(), environment.monotonicNanos(), tasks));
@@ -106,7 +116,10 @@ public final class UsageTracker implements TaskUse {
 
   @Override
   public Optional<Use> of(String taskId, Duration within) {
-    return recent.of(taskId, within);
+    Optional<Use> used = recent.of(taskId, within);
+    double rate = within.isNegative() ? Double.NaN : doors.rate(taskId);
+    return Double.isNaN(rate) ? used : Optional.of(
+        new Use(used.map(Use::cpus).orElse(Double.NaN), used.map(Use::memoryBytes).orElse(Double.NaN), rate));
   }
 
   private static Measured measured(Task task, Measured before, TaskCounters counters, long passedNanos) {
@@ -125,6 +138,7 @@ public final class UsageTracker implements TaskUse {
   private void step() {
     scheduled = false;
     requests.forgetExpired();
+    doors.forgetExpired();
     long now = environment.monotonicNanos();
     nodes.values().removeIf(report -> isExpired(report, now));
     recent.forgetExpired();

@@ -19,6 +19,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.model.route.Door;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -54,6 +55,7 @@ final class Allocation {
   private final Map<Kind, Set<String>> toDecide = new EnumMap<>(Kind.class);
   private final Set<String> settledServices = new HashSet<>();
   private final Set<String> nodes = new HashSet<>();
+  private final Set<String> doors = new LinkedHashSet<>();
   private final Quarantine quarantine = new Quarantine();
   private final Decisions decisions;
 
@@ -107,7 +109,10 @@ final class Allocation {
     book.addTask(task.getId(), task.getServiceId());
     release(subject, StoredClaims.of(task));
     use.put(task).forEach(this::reconsiderNode);
-    if (TaskStates.observed(task) == TaskState.NEW_VALUE) {
+    if (Door.is(task)) {
+      doors.add(task.getId());
+    }
+    if (TaskStates.observed(task) == TaskState.NEW_VALUE || Door.is(task)) {
       reconsider(subject);
     } else {
       ignore(subject);
@@ -143,6 +148,7 @@ final class Allocation {
       case NETWORK -> forgetNetwork(subject.id());
       case SERVICE -> forgetService(subject.id());
       default -> {
+        doors.remove(subject.id());
         book.removeTask(subject.id());
         use.remove(subject.id()).forEach(this::reconsiderNode);
       }
@@ -180,6 +186,12 @@ final class Allocation {
   /** Decides again what waits for its team's share. */
   void policyChanged() {
     reconsiderAll(AddressShares.POLICY);
+  }
+
+  /** Decides the doors again, whose networks may be others now. */
+  void routesChanged() {
+    decisions.forgetRoutes();
+    doors.forEach(id -> reconsider(new Subject(Kind.TASK, id)));
   }
 
   /** Decides the object again and keeps what was allocated for it. */

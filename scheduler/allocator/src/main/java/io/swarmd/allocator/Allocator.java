@@ -20,6 +20,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.control.ObjectFailures;
+import io.swarmd.store.route.RouteTable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -62,7 +63,7 @@ public final class Allocator implements ControlLoop {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.CLUSTER, Table.NETWORK, Table.NODE, Table.SERVICE, Table.TASK, Table.RESOURCE);
+    return Interest.in(Table.CLUSTER, Table.NETWORK, Table.NODE, Table.SERVICE, Table.TASK, Table.RESOURCE, Table.SECRET);
   }
 
   @Override
@@ -88,6 +89,9 @@ public final class Allocator implements ControlLoop {
       return start(committed.after(), now);
     }
     committed.changes().forEach(change -> apply(change, now));
+    if (committed.changes().stream().anyMatch(change -> RouteTable.isChangedBy(change, committed.after()))) {
+      allocation.routesChanged();
+    }
     List<Message> overtaken =
         committed.changes().stream().filter(this::overtakes).<Message>map(Change::object).toList();
     overtaken.forEach(object -> observe(object, now));
@@ -126,7 +130,8 @@ public final class Allocator implements ControlLoop {
 
   @Override
   public boolean isWokenBy(Change<?> change, StoreView after) {
-    return change.table() != Table.RESOURCE || Teams.changesPolicy(change);
+    return change.table() == Table.SECRET ? RouteTable.isChangedBy(change, after)
+        : change.table() != Table.RESOURCE || Teams.changesPolicy(change);
   }
 
   private void apply(Change<?> change, Instant now) {

@@ -5,6 +5,7 @@ import io.swarmd.allocator.Allocation.Change;
 import io.swarmd.allocator.book.Book;
 import io.swarmd.allocator.book.Subject;
 import io.swarmd.allocator.book.Subject.Kind;
+import io.swarmd.allocator.rule.DoorRule;
 import io.swarmd.allocator.rule.Lack;
 import io.swarmd.allocator.rule.NetworkRule;
 import io.swarmd.allocator.rule.NodeRule;
@@ -17,12 +18,15 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.route.Door;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.route.RouteTable;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -37,6 +41,8 @@ final class Decisions {
   private final Consumer<String> reconsiderAll;
   private final TaskDecision tasks;
   private final AddressShares shares;
+  /** The networks of routes; empty until a door needs them. */
+  private Optional<SortedSet<String>> routed = Optional.empty();
 
   /**
    * @param settledServices ids of the services that have all resources; updated here and also read elsewhere
@@ -100,7 +106,15 @@ final class Decisions {
     return change;
   }
 
+  void forgetRoutes() {
+    routed = Optional.empty();
+  }
+
   private Optional<Change> decideTask(Subject subject, Task task, StoreView view, Instant now) {
+    if (Door.is(task) && task.getStatus().getState() != TaskState.NEW) {
+      routed = routed.or(() -> Optional.of(RouteTable.of(view).networkIds()));
+      return apply(subject, DoorRule.decide(task, routed.orElseThrow(), book));
+    }
     Verdict<Task> verdict = shares.limit(subject, task.getServiceId(), view, () -> tasks.of(task, view, now));
     Optional<Change> change = apply(subject, verdict);
     String why = verdict instanceof Verdict.Waits<Task> waits ? tasks.reason(waits) : task.getStatus().getErr();

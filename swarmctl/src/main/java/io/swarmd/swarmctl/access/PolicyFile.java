@@ -39,7 +39,7 @@ final class PolicyFile {
   static final String DIGEST_PREFIX = "sha256:";
 
   private static final List<String> OF_FILE = List.of("admins", "operators", "viewers", "teams", "oidc", "tokens");
-  private static final List<String> OF_TEAM = List.of("members", "stacks", "quota", "ports", "nodes", "allow");
+  private static final List<String> OF_TEAM = List.of("members", "stacks", "quota", "ports", "hosts", "nodes", "allow");
   private static final List<String> OF_QUOTA = List.of("cpus", "memory", "tasks", "store", "addresses");
   private static final List<String> OF_ALLOW =
       List.of("mounts", "networks", "secrets", "configs", "volumes", "capabilities", "sysctls", "devices");
@@ -131,7 +131,8 @@ final class PolicyFile {
   private Team team(Field field) {
     field.allowOnly(OF_TEAM);
     Team.Builder team = Team.newBuilder().setName(field.at.name()).addAllMembers(field.get("members").texts())
-        .addAllStacks(field.get("stacks").texts()).addAllNodes(field.get("nodes").texts());
+        .addAllStacks(field.get("stacks").texts()).addAllNodes(field.get("nodes").texts())
+        .addAllHosts(field.get("hosts").texts());
     for (Field item : field.get("ports").items()) {
       Matcher range = PORTS.matcher(item.written());
       if (range.matches()) {

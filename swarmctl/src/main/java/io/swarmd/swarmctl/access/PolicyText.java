@@ -63,6 +63,7 @@ final class PolicyText {
           .map(range -> range.getFirst() + (range.getFirst() == range.getLast() ? "" : "-" + range.getLast()))
           .collect(Collectors.joining(", ", "    ports: [", "]")));
     }
+    add("    hosts", team.getHostsList());
     add("    nodes", team.getNodesList());
     if (!team.getAllow().equals(TeamAllowances.getDefaultInstance())) {
       lines.add("    allow:");

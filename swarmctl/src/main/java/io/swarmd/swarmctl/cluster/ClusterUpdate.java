@@ -54,15 +54,18 @@ final class ClusterUpdate {
         Flag.toggle("--rotate-unlock-key", "make a new unlock key"),
         Flag.toggle("--autolock", "lock managers with a key when they stop")));
     flags.addAll(RootRotation.FLAGS);
+    flags.addAll(RouteSettings.FLAGS);
     return flags;
   }
 
   private static void update(Invocation in) {
     KeyRotation rotation = rotation(in);
     Cluster cluster = Objects.cluster(in.control(), in.argument());
+    ClusterSpec spec = edited(in, cluster);
+    RouteSettings.update(in);
     in.control().updateCluster(UpdateClusterRequest.newBuilder()
         .setClusterId(cluster.getId()).setClusterVersion(cluster.getMeta().getVersion())
-        .setSpec(edited(in, cluster)).setRotation(rotation).build());
+        .setSpec(spec).setRotation(rotation).build());
     in.out().println(cluster.getId());
     if (in.on("--rotate-unlock-key")) {
       UnlockKey.print(in);

@@ -12,6 +12,7 @@ import io.swarmd.api.v1.BackupGrpc;
 import io.swarmd.api.v1.CapacityGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.LocalVolumesGrpc;
+import io.swarmd.api.v1.RoutesGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.UsageGrpc;
 import io.swarmd.api.v1.VolumeHomesGrpc;
@@ -81,6 +82,10 @@ public record CommandContext(InputStream in, PrintStream out, PrintStream err, F
 
   VolumeHomesGrpc.VolumeHomesBlockingStub volumeHomes(String socket) {
     return VolumeHomesGrpc.newBlockingStub(connect.apply(socket));
+  }
+
+  RoutesGrpc.RoutesBlockingStub routes(String socket) {
+    return RoutesGrpc.newBlockingStub(connect.apply(socket));
   }
 
   LogsGrpc.LogsStub logs(String socket) {

@@ -13,6 +13,7 @@ import io.swarmd.api.v1.BackupGrpc;
 import io.swarmd.api.v1.CapacityGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.LocalVolumesGrpc;
+import io.swarmd.api.v1.RoutesGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.UsageGrpc;
 import io.swarmd.api.v1.VolumeHomesGrpc;
@@ -118,6 +119,11 @@ public final class Invocation {
   /** Changes the homes of volumes; managers of earlier releases do not have this service. */
   public VolumeHomesGrpc.VolumeHomesBlockingStub volumeHomes() {
     return session.volumeHomes(socket);
+  }
+
+  /** Managers of earlier releases do not have this service. */
+  public RoutesGrpc.RoutesBlockingStub routes() {
+    return session.routes(socket);
   }
 
   /** Opens connections to tasks; only managers of swarmd have this service. Connects on first use. Thread-safe. */

@@ -34,6 +34,7 @@ import io.swarmd.compose.project.Storage.FileMount;
 import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.port.HostAddresses;
+import io.swarmd.model.route.Route;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.text.SavedText;
@@ -167,6 +168,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     Map<String, String> given = service.deploy().labels();
     SettingLabels.of(project, service, problems).forEach((label, value) ->
         spec.getAnnotationsBuilder().putLabels(label, given.getOrDefault(label, value)));
+    RouteLabel.of(project, service, problems).ifPresent(routes -> spec.getAnnotationsBuilder().putLabels(Route.LABEL, routes));
     List<String> addresses = ports().stream().filter(ServiceTranslation::isOnOneAddress).map(ServiceTranslation::shortForm)
         .toList();
     if (!addresses.isEmpty()) {

@@ -129,7 +129,7 @@ public final class TopCommands {
       boolean cpu = target.kind() == ScalingTarget.Kind.CPU;
       double used = cpu ? row.use().getCpus() : (double) row.use().getMemoryBytes();
       double whole = target.kind().whole(spec.getTask().getResources()) * row.usage.getTasks();
-      boolean known = cpu ? row.use().hasCpus() : row.use().hasMemoryBytes();
+      boolean known = cpu ? row.use().hasCpus() : target.kind() == ScalingTarget.Kind.MEMORY && row.use().hasMemoryBytes();
       return target.text() + (known ? " (now " + Math.round(100 * used / whole) + "%)" : "");
     }).collect(Collectors.joining(", "))).orElse(UsageFormat.NONE);
   }

@@ -7,6 +7,8 @@ import io.swarmd.allocator.tunnel.TunnelAdmissions;
 import io.swarmd.ca.issuance.CertificateIssuer;
 import io.swarmd.ca.issuance.SigningLoop;
 import io.swarmd.ca.rotation.RotationLoop;
+import io.swarmd.ca.route.CertificateLoop;
+import io.swarmd.ca.route.HostAuthorities;
 import io.swarmd.ca.unregistered.UnregisteredNodes;
 import io.swarmd.identity.external.ExternalAuthorities;
 import io.swarmd.loop.Environment;
@@ -19,6 +21,7 @@ import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.scaling.TaskUse;
 import io.swarmd.orchestrator.TaskOrchestrator;
 import io.swarmd.orchestrator.dependency.SecretAndConfigRotation;
+import io.swarmd.orchestrator.door.DoorService;
 import io.swarmd.orchestrator.enforcer.ConstraintEnforcer;
 import io.swarmd.orchestrator.enforcer.VolumeEnforcer;
 import io.swarmd.orchestrator.reaper.TaskReaper;
@@ -77,10 +80,11 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
    * @param commands runs commands in tasks
    * @param use what tasks use, as their nodes have reported it
    * @param requests what tasks have counted, for updates that go by their share of errors
+   * @param hosts make the certificates of routes
    */
   public record Settings(SecureRandom secrets, Duration networkKeyPeriod, CertificateIssuer.Source issuers,
       ExternalAuthorities authorities, AllocatorSettings allocation, DriverControllers drivers, TaskCommands commands,
-      TaskUse use, RequestCounts requests) {}
+      TaskUse use, RequestCounts requests, HostAuthorities hosts) {}
 
   /**
    * All control loops of the leader. A new one is added here: managers and the simulation run this list.
@@ -112,6 +116,9 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
         new LeaderLoop("constraint-enforcer", shared, ConstraintEnforcer::new),
         new LeaderLoop("volumes", shared, () -> new VolumeLoop(settings.drivers())),
         new LeaderLoop("volume-enforcer", shared, VolumeEnforcer::new),
+        // These two act only on routes, which cannot be stored beside older managers.
+        new LeaderLoop("doors", shared, () -> new DoorService(shared.random())),
+        new LeaderLoop("route-certificates", shared, () -> new CertificateLoop(settings.hosts())),
         new LeaderLoop("engines-beside", shared, CoLocatedEngines::new, Release.SECOND));
   }
 

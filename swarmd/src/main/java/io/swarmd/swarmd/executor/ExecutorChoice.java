@@ -17,6 +17,8 @@ import io.swarmd.identity.remote.KnownManager;
 import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.network.NetworkedExecutor;
 import io.swarmd.network.NoNetworks;
+import io.swarmd.network.NodeNetworks;
+import io.swarmd.network.door.DoorExecutor;
 import io.swarmd.swarmd.flags.InvalidOption;
 import io.swarmd.swarmd.flags.Options;
 import java.io.IOException;
@@ -137,21 +139,29 @@ public enum ExecutorChoice {
       BiFunction<TaskExecutor, TaskNetworks, TaskExecutor> wrap) throws IOException {
     TaskNetworks carrying = networks.open(nodeId);
     try {
-      return networked(wrap.apply(ProcessExecutor.open(records(stateDirectory), real(carrying)), carrying), carrying, features);
+      return networked(wrap.apply(ProcessExecutor.open(records(stateDirectory), real(carrying)), carrying), carrying,
+          stateDirectory, features);
     } catch (IOException | RuntimeException failure) {
       carrying.close();
       throw failure;
     }
   }
 
-  private static TaskExecutor networked(TaskExecutor executor, TaskNetworks networks, NodeFeatures features) {
-    NetworkedExecutor networked = new NetworkedExecutor(executor, networks);
+  private static TaskExecutor networked(TaskExecutor executor, TaskNetworks networks, Path stateDirectory,
+      NodeFeatures features) {
+    NetworkedExecutor networked = new NetworkedExecutor(
+        networks instanceof NodeNetworks real ? new DoorExecutor(executor, real, doors(stateDirectory)) : executor, networks);
     features.onNetworks(networked);
     return networked;
   }
 
   static Path records(Path stateDirectory) {
     return stateDirectory.resolve("worker").resolve("processes");
+  }
+
+  /** Apart from other processes, as doors go on when an Engine appears. */
+  static Path doors(Path stateDirectory) {
+    return stateDirectory.resolve("worker").resolve("doors");
   }
 
   /** Ends the tasks that ran as processes before there was an Engine; nothing else would manage them any more. */
@@ -179,14 +189,15 @@ public enum ExecutorChoice {
     TaskNetworks carrying = networks.open(nodeId, engine.address());
     if (real(carrying).isPresent()) {
       try {
-        return networked(
-            engine.open(stateDirectory, nodeId, Optional.of(carrying)).register(features, carrying), carrying, features);
+        return networked(engine.open(stateDirectory, nodeId, Optional.of(carrying)).register(features, carrying), carrying,
+            stateDirectory, features);
       } catch (IllegalStateException refusal) {
         carrying.close();
         carrying = Networks.without(refusal.getMessage());
       }
     }
-    return networked(engine.open(stateDirectory, nodeId, Optional.empty()).register(features, carrying), carrying, features);
+    return networked(engine.open(stateDirectory, nodeId, Optional.empty()).register(features, carrying), carrying, stateDirectory,
+        features);
   }
 
   private static Optional<TaskNetworks> real(TaskNetworks networks) {

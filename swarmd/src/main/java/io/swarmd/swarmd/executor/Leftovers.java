@@ -29,15 +29,8 @@ public final class Leftovers {
    */
   public static List<String> remove(StateDirectory directory) {
     List<String> removed = new ArrayList<>();
-    Path records = ExecutorChoice.records(directory.path());
-    if (ProcessExecutor.hasTasks(records)) {
-      try {
-        ProcessExecutor.open(records).removeAll();
-        removed.add("the tasks that were processes");
-      } catch (IOException unread) {
-        throw new UncheckedIOException(unread);
-      }
-    }
+    removeProcesses(ExecutorChoice.records(directory.path()), "the tasks that were processes", removed);
+    removeProcesses(ExecutorChoice.doors(directory.path()), "the doors", removed);
     StoredNode node = new StoredNode(directory.certificates());
     // The networks of this machine may belong to a node with another state directory.
     if (node.exists() && NodeNetworks.areLeft(new LinuxKernel(), node.id())) {
@@ -50,5 +43,16 @@ public final class Leftovers {
       }
     }
     return removed;
+  }
+
+  private static void removeProcesses(Path records, String what, List<String> removed) {
+    if (ProcessExecutor.hasTasks(records)) {
+      try {
+        ProcessExecutor.open(records).removeAll();
+        removed.add(what);
+      } catch (IOException unread) {
+        throw new UncheckedIOException(unread);
+      }
+    }
   }
 }

@@ -5,6 +5,7 @@ import io.grpc.ServerInterceptor;
 import io.swarmd.allocator.AllocatorSettings;
 import io.swarmd.allocator.key.NetworkKeyRotation;
 import io.swarmd.ca.issuance.CertificateIssuer;
+import io.swarmd.ca.route.AcmeAuthorities;
 import io.swarmd.ca.service.NodeCertificateService;
 import io.swarmd.ca.service.RootService;
 import io.swarmd.controlapi.ControlService;
@@ -16,6 +17,7 @@ import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeHomesService;
 import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.controlapi.login.LoginService;
+import io.swarmd.controlapi.route.RoutesService;
 import io.swarmd.controlapi.watch.WatchService;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.logs.LogBroker;
@@ -132,6 +134,7 @@ final class ManagerParts implements AutoCloseable {
     return List.of(
         new ControlService(lasting, store, group, workers, externals, waiting::adviseOn),
         new AccessService(lasting, store, group, workers),
+        new RoutesService(lasting, store, group, workers, usage.doors()::addTo),
         watches,
         new LoginService(lasting, store, group, workers),
         new ResourceAllocatorService(lasting, store, group, workers),
@@ -171,7 +174,7 @@ final class ManagerParts implements AutoCloseable {
     List<Leadership.Part> parts = new ArrayList<>();
     LeaderLoop.Settings settings = new LeaderLoop.Settings(
         new SecureRandom(), KEY_PERIOD, CertificateIssuer.Source.KEY, externals, self.allocation(),
-        drivers.whileLeading(store), commands, usage, usage.requests());
+        drivers.whileLeading(store), commands, usage, usage.requests(), new AcmeAuthorities());
     for (LeaderLoop loop : LeaderLoop.all(environment, together, group, settings)) {
       parts.add(new Leadership.Part(loop.name(), term -> loop.start(store, term, metrics)::run));
     }

@@ -10,10 +10,13 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.api.v1.RouteStatus;
 import io.swarmd.identity.certificate.NodeCredentials;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.route.RouteHealth;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -55,7 +58,11 @@ public final class SwarmCollector implements MultiCollector {
     boolean leads = now.filter(ManagerState::leads).isPresent();
     List<ServiceTally.Reading> services = leads ? tally.services() : List.of();
     Optional<StoreView> led = cluster.filter(view -> leads);
+    List<RouteStatus> routes = led.map(view -> new RouteHealth(view, Instant.now()).routes()).orElse(List.of());
     return MetricSnapshots.of(
+        gauge("swarm_route_problem", routes.stream().map(route -> point(of(route), route.getProblem().isEmpty() ? 0 : 1))),
+        gauge("swarm_route_certificate_expiry_seconds", routes.stream().filter(RouteStatus::hasExpiresAt)
+            .map(route -> point(of(route), (double) route.getExpiresAt().getSeconds()))),
         gauge("swarm_team_used", led.map(Teams::uses).orElse(Map.of()).entrySet().stream().flatMap(team ->
             ofTeam(team.getKey(), team.getValue().nanoCpus(), team.getValue().memoryBytes(), team.getValue().tasks()))),
         gauge("swarm_team_quota", led.flatMap(Teams::policy).stream().flatMap(policy -> policy.message().getTeamsList().stream())
@@ -88,6 +95,10 @@ public final class SwarmCollector implements MultiCollector {
     return Stream.of(point(Labels.of("team", team, "resource", "cpus"), nanoCpus / 1e9),
         point(Labels.of("team", team, "resource", "memory_bytes"), (double) memoryBytes),
         point(Labels.of("team", team, "resource", "tasks"), (double) tasks));
+  }
+
+  private static Labels of(RouteStatus route) {
+    return Labels.of("route", route.getName(), "service", route.getServiceName());
   }
 
   private static Labels of(ServiceTally.Reading service) {

@@ -9,6 +9,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.swarmd.agent.usage.MeasuredTask;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.RouteCounters;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.task.TaskName;
@@ -21,10 +22,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 
 /**
  * Exports the resource usage of the node's tasks as metrics, read at each scrape. Names and labels are cAdvisor's, so that its
@@ -67,7 +70,30 @@ record UsageCollector(Supplier<CompletableFuture<List<MeasuredTask>>> agent, Dur
             metric(TaskCounters::hasDiskWrittenBytes, TaskCounters::getDiskWrittenBytes)),
         gauge("container_last_seen", rows, task -> Optional.of(now)),
         gauge("container_start_time_seconds", rows, task -> task.startedAt().map(Instant::getEpochSecond)),
-        freeSpace());
+        requests(rows), responseTimes(rows), freeSpace());
+  }
+
+  /** Each door has its own series, as a new one counts from zero. */
+  private static CounterSnapshot requests(List<Row> rows) {
+    CounterSnapshot.Builder counter =
+        CounterSnapshot.builder().name("swarm_route_requests").help(MetricNames.help("swarm_route_requests_total"));
+    forEachRoute(rows, (labels, route) -> IntStream.range(0, route.getAnswersCount()).forEach(at ->
+        counter.dataPoint(CounterDataPointSnapshot.builder().labels(labels.add("code", (at + 1) + "xx"))
+            .value((double) route.getAnswers(at)).build())));
+    return counter.build();
+  }
+
+  private static GaugeSnapshot responseTimes(List<Row> rows) {
+    String name = "swarm_route_response_seconds";
+    GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(MetricNames.help(name));
+    forEachRoute(rows, (labels, route) ->
+        gauge.dataPoint(GaugeDataPointSnapshot.builder().labels(labels).value(route.getResponseMillis() / 1e3).build()));
+    return gauge.build();
+  }
+
+  private static void forEachRoute(List<Row> rows, BiConsumer<Labels, RouteCounters> action) {
+    rows.stream().map(Row::measured).forEach(door -> door.counters().getDoor().getRoutesList()
+        .forEach(route -> action.accept(Labels.of("door", door.task().getId(), "route", route.getName()), route)));
   }
 
   /** Dashboards pick containers by {@code id=~"/docker/.*"}, so the id has that form wherever the group really is. */

@@ -15,6 +15,7 @@ import io.swarmd.web.access.AccessControl;
 import io.swarmd.web.access.WebStreams;
 import io.swarmd.web.change.ChangeRoutes;
 import io.swarmd.web.detail.HistoryRoutes;
+import io.swarmd.web.detail.HostRoutes;
 import io.swarmd.web.detail.LogRoute;
 import io.swarmd.web.detail.SlotRoutes;
 import io.swarmd.web.detail.UsageRoute;
@@ -93,6 +94,7 @@ public final class WebPage implements AutoCloseable {
     new VersionRoutes(managers).routes(routes);
     new SlotRoutes(managers).routes(routes);
     new VolumeRoute(managers).routes(routes);
+    new HostRoutes(managers).routes(routes);
     new LogRoute(managers, streams).routes(routes);
     if (settings.changes) {
       new ChangeRoutes(managers).routes(routes);

@@ -170,6 +170,9 @@ public interface NetworkNamespace extends AutoCloseable {
    */
   boolean isServed(boolean datagrams, int port);
 
+  /** Returns whether a program here has an open TCP connection with one of these addresses. */
+  boolean isConnected(Set<IpAddress> peers);
+
   /** Claims a role in this namespace for this process. Returns empty while another process has it. */
   Optional<Claim> claim(String part);
 

@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
 public final class GatewayBridge implements OutsideLinks {
 
   static final String LINK = "swarmd-gw";
-  static final String INSIDE = "out0";
+  public static final String INSIDE = "out0";
   private static final String PORT_PREFIX = "swarmd-g";
   /** A fixed address, because tasks cache it. Without one, the bridge's MAC address would change as tasks come and go. */
   private static final MacAddress MAC = MacAddress.parse("02:73:77:64:67:77");

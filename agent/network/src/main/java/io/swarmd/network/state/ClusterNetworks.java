@@ -9,6 +9,7 @@ import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NetworkService;
 import io.swarmd.api.v1.NetworksMessage;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,11 +31,12 @@ public record ClusterNetworks(
     Map<String, NetworkMembers> networks,
     Map<PortKey, IngressPort> ports,
     Map<PortKey, Map<String, Integer>> shares,
-    List<EncryptionKey> gossipKeys) {
+    List<EncryptionKey> gossipKeys,
+    DoorTable door) {
 
   /** The state before the first message of a manager. */
   public static final ClusterNetworks NOTHING =
-      new ClusterNetworks(0, Map.of(), Map.of(), Map.of(), Map.of(), List.of());
+      new ClusterNetworks(0, Map.of(), Map.of(), Map.of(), Map.of(), List.of(), DoorTable.NONE);
 
   public ClusterNetworks {
     nodes = Map.copyOf(nodes);
@@ -61,7 +63,7 @@ public record ClusterNetworks(
     }
     Map<String, NetworkNode> all = new HashMap<>(further);
     all.putAll(nodes);
-    return new ClusterNetworks(version, all, networks, ports, shares, gossipKeys);
+    return new ClusterNetworks(version, all, networks, ports, shares, gossipKeys, door);
   }
 
   /** Returns the state after a message. */
@@ -69,7 +71,8 @@ public record ClusterNetworks(
     Changes folding = new Changes(message.getComplete() ? NOTHING : this);
     message.getChangesList().forEach(folding::apply);
     return new ClusterNetworks(message.getVersion(), folding.nodes, folding.networks(), folding.ports, folding.shares(),
-        message.getMore() ? gossipKeys : message.getGossipKeysList());
+        message.getMore() ? gossipKeys : message.getGossipKeysList(),
+        (message.getComplete() ? DoorTable.NONE : door).after(folding.ofDoor));
   }
 
   /** Applies changes one by one. The members of a network are copied only once, at its first change. */
@@ -78,6 +81,7 @@ public record ClusterNetworks(
     private final Map<String, NetworkNode> nodes;
     private final Map<String, NetworkMembers> untouched;
     private final Map<String, MutableMembers> touched = new HashMap<>();
+    private final List<NetworkChange> ofDoor = new ArrayList<>();
     private final Map<PortKey, IngressPort> ports;
     private final Map<PortKey, Map<String, Integer>> sharesBefore;
     private final Map<PortKey, Map<String, Integer>> touchedShares = new HashMap<>();
@@ -108,6 +112,7 @@ public record ClusterNetworks(
         case PORT -> put(ports, new PortKey(change.getPort().getProtocol(), change.getPort().getPublishedPort()),
             change.getPort(), removed);
         case SHARE -> put(shares(change.getShare()), change.getShare().getNodeId(), change.getShare().getTasks(), removed);
+        case DOOR, ROUTE, CERTIFICATE -> ofDoor.add(change);
         case ITEM_NOT_SET -> { } // from a manager of a later version
       }
     }

@@ -313,6 +313,11 @@ public final class FakeNamespace implements NetworkNamespace {
   }
 
   @Override
+  public boolean isConnected(Set<IpAddress> peers) {
+    return false;
+  }
+
+  @Override
   public synchronized Optional<Claim> claim(String part) {
     return claimed.add(part) ? Optional.of(() -> free(part)) : Optional.empty();
   }

@@ -76,6 +76,24 @@ final class CertificateProfile {
     }
   }
 
+  /** For a web server with one name. A common name could not hold a long one. */
+  static X509Certificate host(KeyPair pair, String host, Instant notBefore, Instant notAfter, X509Certificate signer,
+      PrivateKey signerKey) {
+    X509v3CertificateBuilder certificate = builder(name(signer), notBefore, notAfter, new X500Name("O=swarmd route"),
+        SubjectPublicKeyInfo.getInstance(pair.getPublic().getEncoded()));
+    try {
+      certificate.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
+      certificate.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth));
+      certificate.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
+      certificate.addExtension(Extension.authorityKeyIdentifier, false, authorityKeyId(signer));
+      certificate.addExtension(Extension.subjectAlternativeName, false,
+          new GeneralNames(new GeneralName(GeneralName.dNSName, host)));
+      return sign(certificate, signerKey);
+    } catch (IOException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
   /** For clients only, and without server names. */
   static X509Certificate user(SubjectPublicKeyInfo publicKey, X500Name subject, Instant notBefore, Instant notAfter,
       X509Certificate signer, PrivateKey signerKey) {

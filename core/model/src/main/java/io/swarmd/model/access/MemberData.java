@@ -97,6 +97,12 @@ final class MemberData {
         : Optional.of("use the secret for the key " + secret.getKey() + NOT_ITS_OWN);
   }
 
+  /** A secret of the team's own that does not exist is left to the check of all users, which says so. */
+  static Optional<String> secretNamed(Member member, String name) {
+    return member.objects().secretNamed(name).map(secret -> mayUseSecret(member, secret.getId()))
+        .orElseGet(() -> member.ownsName(name)) ? Optional.empty() : Optional.of("use the secret " + name + NOT_ITS_OWN);
+  }
+
   private static boolean mayUseSecret(Member member, String id) {
     return member.objects().secret(id)
         .filter(secret -> mayUse(member, secret.getSpec().getAnnotations(), member.allow().getSecretsList())).isPresent();

@@ -6,6 +6,8 @@ import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.label.Label;
 import io.swarmd.model.label.Label.MemberAccess;
+import io.swarmd.model.route.HostNames;
+import io.swarmd.model.route.Route;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.sticky.Sticky;
@@ -31,6 +33,7 @@ final class MemberLabels {
       ContainerSetting.GPUS.label(), (member, _) -> gpus(member),
       ContainerSetting.IPC.label(), (_, value) -> ownNamespace(ContainerSetting.IPC, value),
       ContainerSetting.CGROUP.label(), (_, value) -> ownNamespace(ContainerSetting.CGROUP, value),
+      Route.LABEL, (member, _) -> routes(member),
       Sticky.LABEL, MemberLabels::sticky);
   /** In {@code allow.devices}. */
   static final String GPUS = "gpus";
@@ -79,6 +82,15 @@ final class MemberLabels {
           .orElseGet(() -> member.ownsName(name)) ? Optional.empty()
           : Optional.of("wait for the service " + name + " (label " + StartOrder.LABEL + "): it is not its own");
     });
+  }
+
+  private static Optional<String> routes(Member member) {
+    List<String> hosts = member.team().getHostsList();
+    return Member.first(Route.of(member.service().getAnnotations()), route ->
+        hosts.stream().noneMatch(allowed -> HostNames.includes(allowed, route.host()))
+            ? Optional.of("use the host name " + route.host() + " (label " + Route.LABEL + "): the policy gives it "
+                + (hosts.isEmpty() ? "no hosts" : String.join(", ", hosts)))
+            : Member.first(route.secrets(), name -> MemberData.secretNamed(member, name)));
   }
 
   private static Optional<String> devices(Member member) {

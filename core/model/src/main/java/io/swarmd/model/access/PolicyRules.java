@@ -10,6 +10,7 @@ import io.swarmd.model.certificate.CertificateText;
 import io.swarmd.model.constraint.Constraint;
 import io.swarmd.model.constraint.InvalidConstraintException;
 import io.swarmd.model.constraint.KnownKeys;
+import io.swarmd.model.route.HostNames;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -101,7 +102,22 @@ public final class PolicyRules {
         }
       });
       checkTeam(field, team);
+      each(field + ".hosts", team.getHostsList(), (at, host) -> checkHost(at, host, team));
     }
+  }
+
+  private void checkHost(String field, String host, Team team) {
+    try {
+      if (!HostNames.parse(host).equals(host)) {
+        add(field, "must be written as " + HostNames.parse(host));
+      }
+    } catch (IllegalArgumentException wrong) {
+      add(field, "is wrong: " + wrong.getMessage());
+    }
+    policy.getTeamsList().stream().filter(other -> !other.getName().equals(team.getName()))
+        .filter(other -> other.getHostsList().stream().anyMatch(its -> HostNames.includes(its, host))).findFirst()
+        .ifPresent(other -> add(field, "is " + host + ", which team " + other.getName()
+            + " has too: a host belongs to one team"));
   }
 
   private void checkTokens() {

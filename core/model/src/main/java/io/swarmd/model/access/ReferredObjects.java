@@ -15,6 +15,9 @@ public interface ReferredObjects {
 
   Optional<Secret> secret(String id);
 
+  /** The current one with this name. */
+  Optional<Secret> secretNamed(String name);
+
   Optional<Config> config(String id);
 
   /** Case does not count. */

@@ -24,6 +24,8 @@ import io.swarmd.model.placement.NodeRanking;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.route.Door;
+import io.swarmd.model.route.Route;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.scaling.ScalingTarget;
 import io.swarmd.model.schedule.Schedule;
@@ -62,6 +64,9 @@ public final class KnownLabels {
       service(PackedFiles.LABEL, "`/etc/nginx/conf.d`", "unpacks the configs and secrets with these targets; `swarmctl stack "
           + "deploy` sets it for [mounted folders](compose-files/10-11-deploys.md#10-files-beside-the-compose-file)")
           .members(FREE).since(Release.FOURTH, NODES).replacesTasksUnless((_, _) -> false),
+      service(Route.LABEL, "`shop.example.com`, `shop.example.com:3000/api`", "gives it [host names](../services/routes.md)")
+          .members(CHECKED).since(Release.FOURTH, MANAGERS).advised().validatedBy(Route::validate),
+      service(Door.LABEL, "", "marks the service of the doors").since(Release.FOURTH, NODES),
 
       setting(ContainerSetting.GPUS, "`all`, `2`, `device=0,1`", "gives it [GPUs](../services/devices.md)").members(CHECKED),
       setting(ContainerSetting.DEVICES, "`/dev/dri`", "gives it [devices](../services/devices.md)").members(CHECKED),
@@ -107,6 +112,8 @@ public final class KnownLabels {
       scaling(ScalingTarget.Kind.CPU.label(), "`70%`", "[scales the service](../services/scaling.md) to this CPU usage")
           .validatedBy(Scaling::validate),
       scaling(ScalingTarget.Kind.MEMORY.label(), "`70%`", "scales the service to this memory usage"),
+      scaling(ScalingTarget.Kind.REQUESTS.label(), "`50`", "scales the service to this many requests a second for each task")
+          .since(Release.FOURTH, MANAGERS),
       scaling(Scaling.MIN, "a number", "fewest replicas"),
       scaling(Scaling.MAX, "a number", "most replicas"),
       option(ServiceOption.AVOID, "`spot`, `disk=slow`", "uses nodes with that label only if no other node fits")
@@ -116,8 +123,8 @@ public final class KnownLabels {
           .advised().validatedBy(RolloutPolicy::validate),
       rollout(RolloutPolicy.FOR, "`10m`", "promotes the new version after this time"),
       rollout(RolloutPolicy.ON_FAILURE, "`rollback`, `pause`", "what happens if the new version fails"),
-      rollout(RolloutPolicy.ERRORS, "`9090/metrics errors_total requests_total`", "compares the error rates of the versions")
-          .since(THIRD, NODES),
+      rollout(RolloutPolicy.ERRORS, "`route`, `9090/metrics errors_total requests_total`",
+          "compares the error rates of the versions").since(THIRD, NODES),
       rollout(RolloutPolicy.UPDATE, "`blue-green`", "starts a new version beside the old one").since(THIRD, NODES).advised(),
       rollout(RolloutPolicy.KEEP_OLD, "`10m`", "how long the old tasks of a blue-green update stay"),
       rollout(RolloutPolicy.PROMOTE, "`true`", "promotes the waiting version; is not stored"),
@@ -155,6 +162,7 @@ public final class KnownLabels {
       reported(NodeDevices.FILES, "its device files"),
       reported(NodeDevices.CDI, "its CDI devices"),
       reported(DockerSocketMount.LABEL, "the socket that tasks get in place of Docker's"),
+      reported(Door.HAPROXY_LABEL, "`true` if HAProxy is installed"),
       reported(Sticky.COPIES_LABEL, "`true` if it can move volumes"),
       new Label(ShownTask.REMOVED_NODE, Target.TASK, "", "the name of its node, after that was removed"),
       new Label(PastTasks.TEAM, Target.TASK, "", "the team that owned its service when it was created"),

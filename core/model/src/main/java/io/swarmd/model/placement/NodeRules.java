@@ -20,6 +20,7 @@ import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.platform.PlatformMatch;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.route.Door;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.sticky.Sticky;
 import java.util.Comparator;
@@ -39,7 +40,7 @@ import java.util.stream.Stream;
 public enum NodeRules {
 
   TEAM, PLUGINS, CONSTRAINTS, PLATFORM, NETWORKS, CONTAINER, ENGINE_API, DISK, HOST_ADDRESSES, BUILT_IMAGE, BLUE_GREEN,
-  VOLUME_COPIES, FOLDERS, RELEASE, SETTINGS;
+  VOLUME_COPIES, FOLDERS, DOOR, RELEASE, SETTINGS;
 
   /** Most nodes meet constraints with these keys, so the others explain more and come first. */
   private static final List<String> USUAL_KEYS = List.of("node.role", "node.platform.");
@@ -87,6 +88,7 @@ public enum NodeRules {
       // Others would mount the packed data as it is.
       case FOLDERS -> when(labels.containsLabels(PackedFiles.LABEL), () -> NodeRule.of("swarmd for mounted folders",
           "no swarmd with a Docker Engine", NodeRules::unpacksFolders));
+      case DOOR -> when(Door.is(labels), () -> swarmd("a door"));
       // An older release would ignore the label.
       case RELEASE -> KnownLabels.neededByNodes(labels).map(label -> NodeRule.of("a newer swarmd for label " + label.name(),
           "swarmd too old", node -> !label.since().isUnknownTo(node.getDescription())));

@@ -18,6 +18,7 @@ import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.label.Label;
 import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.route.DoorSecrets;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.sticky.VolumeHome;
 import java.util.Collection;
@@ -41,6 +42,8 @@ public record Need(Release release, String what) {
   /** An older leader would start tasks on any node. */
   public static final Need VOLUME_HOMES = new Need(Release.FOURTH, "a home for a volume");
 
+  public static final Need ROUTES = new Need(Release.FOURTH, "a setting for routes");
+
   /**
    * What a write asks for, apart from its {@link NewField}s. Only what it adds or changes counts: an older leader may have
    * accepted the rest, and users must be able to take that away.
@@ -53,6 +56,7 @@ public record Need(Release release, String what) {
       case Service service -> ofLabels((Service) before, service.getSpec());
       case Network network when !NetworkTraits.encrypted((Network) before) && getsWireGuard(network, engines) ->
           third("WireGuard for network " + network.getSpec().getAnnotations().getName());
+      case Secret secret when DoorSecrets.is(secret) -> Optional.of(ROUTES);
       case Secret secret when isLogin(secret) && !isLogin((Secret) before) ->
           third("registry login " + secret.getSpec().getAnnotations().getName());
       case Volume volume when !((Volume) before).hasSpec() ->
@@ -78,6 +82,7 @@ public record Need(Release release, String what) {
     return Stream.of(Map.entry("oidc.client_secret", !oidc.getClientSecret().isEmpty()),
             Map.entry("oidc.device_authorization_endpoint", !oidc.getDeviceAuthorizationEndpoint().isEmpty()),
             Map.entry("oidc.trust_email", oidc.getTrustEmail()),
+            Map.entry("hosts", policy.getTeamsList().stream().anyMatch(team -> team.getHostsCount() > 0)),
             Map.entry("quota.store", quotas.stream().anyMatch(quota -> quota.getStoreBytes() > 0)),
             Map.entry("quota.addresses", quotas.stream().anyMatch(quota -> quota.getAddresses() > 0)))
         .filter(Map.Entry::getValue).findFirst().map(key -> new Need(Release.FOURTH, key.getKey() + " in the access policy"))

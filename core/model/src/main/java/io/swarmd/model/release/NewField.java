@@ -17,7 +17,9 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumePublishStatus;
+import io.swarmd.api.v1.CountChange;
 import io.swarmd.api.v1.OidcProvider;
+import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.TeamQuota;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +79,8 @@ public record NewField(FieldDescriptor field, Release since, Meanwhile meanwhile
       write(OidcProvider.getDescriptor(), "client_secret", FOURTH),
       write(OidcProvider.getDescriptor(), "device_authorization_endpoint", FOURTH),
       write(OidcProvider.getDescriptor(), "trust_email", FOURTH),
+      write(CountChange.getDescriptor(), "of_requests", FOURTH),
+      write(Team.getDescriptor(), "hosts", FOURTH),
       write(TeamQuota.getDescriptor(), "store_bytes", FOURTH),
       write(TeamQuota.getDescriptor(), "addresses", FOURTH));
 

@@ -17,6 +17,10 @@ import java.util.regex.PatternSyntaxException;
  */
 public record ErrorCounters(int port, String path, Counter bad, Counter all) {
 
+  /** The value of the label that takes the counts of the doors, and what it stands for. */
+  public static final String ROUTE = "route";
+  private static final ErrorCounters OF_DOORS = new ErrorCounters(0, "", new Counter("", List.of()), new Counter("", List.of()));
+
   private static final int LONGEST = 1_000;
   private static final String COUNTER = "([a-zA-Z_:][\\w:]*+)(?:\\{((?:[^}\"]|\"[^\"]*+\")*+)})?";
   private static final Pattern WHOLE = Pattern.compile("(\\d{1,5})(/[!-~]*+)\\s++" + COUNTER + "\\s++" + COUNTER);
@@ -43,7 +47,13 @@ public record ErrorCounters(int port, String path, Counter bad, Counter all) {
 
   /** Empty if the service has no such label, or one that cannot be read. */
   public static Optional<ErrorCounters> of(Annotations service) {
-    return Optional.ofNullable(service.getLabelsMap().get(RolloutPolicy.ERRORS)).flatMap(ErrorCounters::parse);
+    return areOfDoors(service) ? Optional.of(OF_DOORS)
+        : Optional.ofNullable(service.getLabelsMap().get(RolloutPolicy.ERRORS)).flatMap(ErrorCounters::parse);
+  }
+
+  /** Whether doors count for the service, so that its tasks need no page. */
+  public static boolean areOfDoors(Annotations service) {
+    return service.getLabelsOrDefault(RolloutPolicy.ERRORS, "").strip().equals(ROUTE);
   }
 
   /** Empty if the value of the label cannot be read. */

@@ -3,6 +3,7 @@ package io.swarmd.model.rollout;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.route.Route;
 import io.swarmd.model.schedule.Cron;
 import io.swarmd.model.schedule.InvalidScheduleException;
 import io.swarmd.model.schedule.Schedule;
@@ -133,6 +134,9 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
     Optional<ErrorCounters> errors = ErrorCounters.of(service);
     if (errors.isEmpty() && service.containsLabels(ERRORS)) {
       throw unreadable(service, ERRORS, "is not PORT/PATH BAD ALL, such as 9090/metrics errors_total requests_total");
+    }
+    if (ErrorCounters.areOfDoors(service) && !service.containsLabels(Route.LABEL)) {
+      throw unreadable(service, ERRORS, "needs the label " + Route.LABEL);
     }
     return new RolloutPolicy(service.containsLabels(CANARY) ? Optional.of(share(service)) : Optional.empty(), span(service, FOR),
         oneOf(service, ON_FAILURE, "rollback", "pause").equals("pause"), errors,

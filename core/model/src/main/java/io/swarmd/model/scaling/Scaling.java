@@ -4,6 +4,7 @@ import io.swarmd.api.Annotations;
 import io.swarmd.api.ResourceRequirements;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.route.Route;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.InvalidLabelException;
 import io.swarmd.model.text.PastedText;
@@ -14,7 +15,7 @@ import java.util.Optional;
 /**
  * The autoscaling settings from a service's labels (orchestration sheet, 22.1): ours, or those of docker-swarm-autoscaler.
  *
- * @param targets one or two
+ * @param targets at least one
  * @param ofHelper whether docker-swarm-autoscaler may be running too
  */
 public record Scaling(List<ScalingTarget> targets, long min, long max, boolean ofHelper) {
@@ -22,7 +23,8 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
   public static final String MIN = "swarmd.scale.min";
   public static final String MAX = "swarmd.scale.max";
   /** All our labels. */
-  public static final List<String> LABELS = List.of(ScalingTarget.Kind.CPU.label(), ScalingTarget.Kind.MEMORY.label(), MIN, MAX);
+  public static final List<String> LABELS = List.of(ScalingTarget.Kind.CPU.label(), ScalingTarget.Kind.MEMORY.label(),
+      ScalingTarget.Kind.REQUESTS.label(), MIN, MAX);
 
   public static final String PREFIX = "swarmd.scale";
   private static final String HELPER = "swarm.autoscaler";
@@ -40,6 +42,7 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
 
   private static boolean isOurs(Annotations service) {
     return service.containsLabels(MAX) || service.containsLabels(MIN)
+        || service.containsLabels(ScalingTarget.Kind.REQUESTS.label())
         || service.containsLabels(ScalingTarget.Kind.CPU.label()) || service.containsLabels(ScalingTarget.Kind.MEMORY.label());
   }
 
@@ -116,7 +119,11 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
     List<ScalingTarget> targets = new ArrayList<>();
     for (ScalingTarget.Kind kind : ScalingTarget.Kind.values()) {
       if (spec.getAnnotations().containsLabels(kind.label())) {
-        int percent = number(spec.getAnnotations(), kind.label(), " *%?", MOST_PERCENT);
+        boolean ofDoors = kind == ScalingTarget.Kind.REQUESTS;
+        int percent = number(spec.getAnnotations(), kind.label(), ofDoors ? "" : " *%?", MOST_PERCENT);
+        if (ofDoors && !spec.getAnnotations().containsLabels(Route.LABEL)) {
+          throw new InvalidLabelException(kind.label(), "it needs the label " + Route.LABEL + ", as doors count the requests");
+        }
         if (kind.whole(resources) == 0) {
           throw new InvalidLabelException(kind.label(),
               "the service has no reservation or limit of memory that this is a share of");

@@ -47,7 +47,7 @@ public final class ScalingRule {
    * @param percent what a task uses of the resource that has decided
    * @param memory for the next decision, once the count is stored
    */
-  public record Decision(long count, Reason reason, Cause cause, double percent, Memory memory) {}
+  public record Decision(long count, Reason reason, Cause cause, double percent, boolean ofRequests, Memory memory) {}
 
   private record Answer(Load load, long tasks) {}
 
@@ -76,6 +76,7 @@ public final class ScalingRule {
     long count = scaling.bounded(wanted);
     return new Decision(count, reason(scaling, answer, present, count, updating),
         scaling.bounded(present) == present ? answer.load.target().kind().cause() : Cause.BOUNDS, answer.load.percent(),
+        answer.load.target().kind() == ScalingTarget.Kind.REQUESTS,
         new Memory(count, answers, count > present ? plus(grownFrom, new Count(now, present)) : grownFrom));
   }
 

@@ -7,14 +7,15 @@ import io.swarmd.api.v1.CountChange.Cause;
 /**
  * The target usage of one resource per task.
  *
- * @param percent of its reservation, else of its limit, else of one processor
+ * @param percent of its reservation, else of its limit, else of one processor; for requests, their number in a second
  */
 public record ScalingTarget(Kind kind, int percent) {
 
   /** What is measured. */
   public enum Kind {
     CPU("swarmd.scale.cpu", "CPU", Cause.CPU),
-    MEMORY("swarmd.scale.memory", "memory", Cause.MEMORY);
+    MEMORY("swarmd.scale.memory", "memory", Cause.MEMORY),
+    REQUESTS("swarmd.scale.requests", "requests", Cause.CPU);
 
     private static final double NANO_CPUS = 1e9;
 
@@ -38,24 +39,32 @@ public record ScalingTarget(Kind kind, int percent) {
 
     /** In processors or bytes; 0 if it is not set. */
     double amount(Resources resources) {
-      return this == CPU ? resources.getNanoCpus() / NANO_CPUS : (double) resources.getMemoryBytes();
+      return switch (this) {
+        case CPU -> resources.getNanoCpus() / NANO_CPUS;
+        case MEMORY -> (double) resources.getMemoryBytes();
+        case REQUESTS -> 0;
+      };
     }
 
     /** NaN if it was not measured. */
     double amount(TaskUse.Use use) {
-      return this == CPU ? use.cpus() : use.memoryBytes();
+      return switch (this) {
+        case CPU -> use.cpus();
+        case MEMORY -> use.memoryBytes();
+        case REQUESTS -> use.requests();
+      };
     }
 
     /** What 100% is, in processors or bytes; 0 for memory without a reservation and a limit. */
     public double whole(ResourceRequirements resources) {
       double reserved = amount(resources.getReservations());
       double set = reserved > 0 ? reserved : amount(resources.getLimits());
-      return set == 0 && this == CPU ? 1 : set;
+      return this == REQUESTS ? 100 : set == 0 && this == CPU ? 1 : set;
     }
   }
 
   /** Such as {@code CPU 70%}. */
   public String text() {
-    return kind.word + " " + percent + "%";
+    return kind == Kind.REQUESTS ? percent + " " + kind.word + " a second" : kind.word + " " + percent + "%";
   }
 }

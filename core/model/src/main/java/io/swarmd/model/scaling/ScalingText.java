@@ -51,7 +51,8 @@ public final class ScalingText {
   /** Such as {@code 4 to 8 tasks, as CPU was at 135%}. */
   public static String change(CountChange change) {
     return change.getFrom() + " to " + tasks(change.getTo()) + switch (change.getCause()) {
-      case CPU -> ", as CPU was at " + change.getPercent() + "%";
+      case CPU -> change.getOfRequests() ? ", as each had " + change.getPercent() + " requests a second"
+          : ", as CPU was at " + change.getPercent() + "%";
       case MEMORY -> ", as memory was at " + change.getPercent() + "%";
       case BOUNDS -> ", to be within its bounds";
       case HAND -> ", by hand";

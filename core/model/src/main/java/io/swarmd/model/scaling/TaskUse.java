@@ -11,8 +11,14 @@ public interface TaskUse {
    * A value that was not measured is NaN.
    *
    * @param cpus 1 is one processor
+   * @param requests in a second, from doors
    */
-  record Use(double cpus, double memoryBytes) {}
+  record Use(double cpus, double memoryBytes, double requests) {
+
+    public Use(double cpus, double memoryBytes) {
+      this(cpus, memoryBytes, Double.NaN);
+    }
+  }
 
   /**
    * The mean of the last 30 s or so; empty if the task has no recent values.

@@ -62,6 +62,12 @@ class MemberRulesTest {
     }
 
     @Override
+    public Optional<Secret> secretNamed(String name) {
+      return names.keySet().stream().filter(id -> names.get(id).equals(name)).findFirst()
+          .flatMap(id -> secret(id).map(secret -> secret.toBuilder().setId(id).build()));
+    }
+
+    @Override
     public Optional<Config> config(String id) {
       return Optional.ofNullable(names.get(id)).map(name -> parse(Config.newBuilder(), named(name)).build());
     }

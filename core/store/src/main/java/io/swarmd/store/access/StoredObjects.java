@@ -29,6 +29,11 @@ public record StoredObjects(StoreView view) implements ReferredObjects {
   }
 
   @Override
+  public Optional<Secret> secretNamed(String name) {
+    return view.byName(Table.SECRET, name).stream().filter(secret -> !secret.getFormer()).findFirst();
+  }
+
+  @Override
   public Optional<Config> config(String id) {
     return view.get(Table.CONFIG, id);
   }

@@ -140,7 +140,8 @@ public final class Scaler extends Reconciler<String> {
       known.written = Optional.of(decision.memory());
       known.reconcilesWithOtherReason = 0;
       status.setLastChange(CountChange.newBuilder().setFrom(count(service)).setTo(decision.count())
-          .setAt(WireTime.timestamp(now)).setCause(decision.cause()).setPercent((int) Math.round(decision.percent())));
+          .setAt(WireTime.timestamp(now)).setCause(decision.cause()).setPercent((int) Math.round(decision.percent()))
+          .setOfRequests(decision.ofRequests()));
       store(service.toBuilder().setSpec(RequestedReplicas.withCount(service.getSpec(), decision.count())).setScaling(status));
       return;
     }

@@ -111,6 +111,8 @@ public final class Options {
         label(Flag.text("--scale-cpu", "", "scale by load: the percent of its CPU that a task should use; empty for no aim"),
             ScalingTarget.Kind.CPU.label()),
         label(Flag.text("--scale-memory", "", "the same for its memory"), ScalingTarget.Kind.MEMORY.label()),
+        label(Flag.text("--scale-requests", "", "the same for the requests a second that a task gets by its routes"),
+            ScalingTarget.Kind.REQUESTS.label()),
         label(Flag.text("--scale-min", "1", "the fewest tasks when it is scaled by load"), Scaling.MIN),
         label(Flag.text("--scale-max", "", "the most tasks when it is scaled by load"), Scaling.MAX),
         label(Flag.text("--sticky", "false", "whether slots return to the node that has their data: true, move or false")

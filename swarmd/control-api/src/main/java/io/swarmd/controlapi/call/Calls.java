@@ -96,6 +96,11 @@ public final class Calls {
     answer(observer, () -> committed(immediate(prepare.get())).thenComposeAsync(finish, workers));
   }
 
+  /** The transaction without the caller's limits, for rules that concern all teams. Their errors must not name what is hidden. */
+  public static Transaction unfiltered(Transaction tx) {
+    return tx instanceof CheckedTransaction checked ? checked.head() : tx;
+  }
+
   private static <T> Function<StoreView, CompletableFuture<T>> immediate(Function<StoreView, T> rule) {
     return rule.andThen(CompletableFuture::completedFuture);
   }

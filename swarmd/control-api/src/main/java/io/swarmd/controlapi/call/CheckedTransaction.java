@@ -75,6 +75,10 @@ final class CheckedTransaction implements Transaction {
     return result;
   }
 
+  Transaction head() {
+    return head;
+  }
+
   @Override
   public <T extends Message> T create(Table<T> table, T object) {
     if (object instanceof Resource resource && isOwnHome(resource)) {

@@ -18,6 +18,7 @@ import io.swarmd.controlapi.listing.Labels;
 import io.swarmd.controlapi.listing.Names;
 import io.swarmd.controlapi.listing.Union;
 import io.swarmd.controlapi.named.NamedObjects;
+import io.swarmd.controlapi.route.RouteUse;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.id.ObjectId;
 import io.swarmd.model.image.RegistryLogin;
@@ -115,6 +116,7 @@ public final class Secrets {
         if (asked.hasDriver()) {
           refuseDriver(asked.getDriver().getName());
         }
+        RouteUse.checkSecret(tx, next);
         return UpdateSecretResponse.newBuilder()
             .setSecret(withoutData(VERSIONS.replace(tx, changed.build(), next.toBuilder().setInternal(stored.getInternal()).build())))
             .build();
@@ -139,6 +141,7 @@ public final class Secrets {
       tx.get(Table.SECRET, request.getSecretId()).ifPresent(secret ->
           NamedObjects.refuseIfUsed(Table.SECRET, secret, Table.VOLUME, VERSIONS.removedWith(tx, secret)
               .flatMap(each -> tx.find(Index.VOLUME_BY_SECRET, each.getId()).stream()).distinct()));
+      tx.get(Table.SECRET, request.getSecretId()).ifPresent(secret -> RouteUse.checkUnused(tx, secret));
       VERSIONS.remove(tx, request.getSecretId());
       return RemoveSecretResponse.getDefaultInstance();
     };

@@ -7,6 +7,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Version;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.network.Ingress;
+import io.swarmd.controlapi.route.RouteUse;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.id.ObjectId;
 import io.swarmd.model.release.Release;
@@ -57,7 +58,8 @@ public final class ServiceCreation {
       return tx -> {
         References.checkExist(tx, spec.getTask().getContainer());
         SpecRules.checkStartOrder(tx, spec);
-        return CreateServiceResponse.newBuilder().setService(store(tx, service)).setCountWarning(count.warning()).build();
+        Service stored = RouteUse.checkService(tx, ServiceSpec.getDefaultInstance(), store(tx, service));
+        return CreateServiceResponse.newBuilder().setService(stored).setCountWarning(count.warning()).build();
       };
     };
   }

@@ -10,6 +10,7 @@ import io.swarmd.api.v1.CountSource;
 import io.swarmd.controlapi.call.ObjectNames;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.network.Ingress;
+import io.swarmd.controlapi.route.RouteUse;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.release.Release;
@@ -63,7 +64,8 @@ public final class ServiceUpdate {
         Service changed = count.applyTo(changed(tx, stored, counted).toBuilder()).build();
         NetworkUse.checkIngressThere(ingressThere, changed.getSpec());
         Versions.keep(tx, stored, changed, environment.now());
-        return UpdateServiceResponse.newBuilder().setService(tx.update(Table.SERVICE, changed))
+        return UpdateServiceResponse.newBuilder()
+            .setService(RouteUse.checkService(tx, stored.getSpec(), tx.update(Table.SERVICE, changed)))
             .setCountWarning(count.warning()).build();
       };
     };

@@ -10,6 +10,7 @@ import io.swarmd.api.WatchGrpc;
 import io.swarmd.api.v1.AccessGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.LocalVolumesGrpc;
+import io.swarmd.api.v1.RoutesGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.UsageGrpc;
 import io.swarmd.api.v1.User;
@@ -91,6 +92,11 @@ public record Managers(Supplier<Channel> channel) {
   public LocalVolumesGrpc.LocalVolumesBlockingStub localVolumes() {
     return LocalVolumesGrpc.newBlockingStub(channel.get()).withDeadlineAfter(2 * SECONDS, TimeUnit.SECONDS)
         .withMaxInboundMessageSize(Integer.MAX_VALUE);
+  }
+
+  /** Only managers of swarmd have this service. */
+  public RoutesGrpc.RoutesBlockingStub routes() {
+    return RoutesGrpc.newBlockingStub(channel.get()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
   }
 
   public WatchGrpc.WatchBlockingStub watch() {

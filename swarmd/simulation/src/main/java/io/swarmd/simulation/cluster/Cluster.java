@@ -25,6 +25,7 @@ import io.swarmd.dispatcher.network.NetworkFeed;
 import io.swarmd.dispatcher.usage.UsageTracker;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.simulation.certificate.NodeCertificate;
+import io.swarmd.simulation.certificate.SimulatedAcme;
 import io.swarmd.simulation.certificate.SimulatedIssuer;
 import io.swarmd.simulation.network.Managers;
 import io.swarmd.simulation.network.Network;
@@ -65,6 +66,7 @@ public class Cluster implements Managers {
   private final Machines machines;
   private final Observer observer;
   private final Network network;
+  private final SimulatedAcme acme;
   private final SimulatedGroup group;
   private final Disks disks;
   private final List<SimulatedManager> managers = new ArrayList<>();
@@ -79,14 +81,19 @@ public class Cluster implements Managers {
     this.machines = machines;
     this.observer = observer;
     this.network = new Network(environment);
+    this.acme = new SimulatedAcme(environment);
     this.group = new SimulatedGroup(environment, managerCount, faults);
     this.disks = new Disks(environment, observer, this::isMember);
     for (int i = 0; i < managerCount; i++) {
       Members members = new Members(i + 1, this::members, () -> ledUntil);
       String place = SimulatedManager.place(i);
       managers.add(new SimulatedManager(
-          environment, group, i, members, (node, call) -> callDriver(place, node, call), observer));
+          environment, group, i, members, (node, call) -> callDriver(place, node, call), acme, observer));
     }
+  }
+
+  public SimulatedAcme acme() {
+    return acme;
   }
 
   /** Whether all managers still know the node. */

@@ -4,6 +4,7 @@ import io.swarmd.allocator.AllocatorSettings;
 import io.swarmd.allocator.key.NetworkKeyRotation;
 import io.swarmd.api.v1.CommandEnd;
 import io.swarmd.api.v1.TaskCommand;
+import io.swarmd.ca.route.HostAuthorities;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.usage.UsageTracker;
 import io.swarmd.identity.external.ExternalAuthorities;
@@ -36,7 +37,7 @@ final class Leadership {
   private Optional<Dispatcher> dispatcher = Optional.empty();
 
   Leadership(ProcessEnvironment environment, Store store, ManagerGroup group, String nodeId, DriverControllers drivers,
-      UsageTracker usage, Observer observer) {
+      HostAuthorities hosts, UsageTracker usage, Observer observer) {
     this.environment = environment;
     this.store = store;
     this.group = group;
@@ -45,7 +46,7 @@ final class Leadership {
     this.loops = LeaderLoop.all(environment, new SharedLoop(environment, "loops"), group, new LeaderLoop.Settings(
         new Secrets(environment.random()), NetworkKeyRotation.PERIOD, SimulatedIssuer::of,
         ExternalAuthorities.unreachable(), AllocatorSettings.DEFAULTS,
-        drivers.whileLeading(store), this::runCommand, usage, usage.requests()));
+        drivers.whileLeading(store), this::runCommand, usage, usage.requests(), hosts));
     store.onLeadership(environment.newLoop("leadership"), this::changed);
   }
 

@@ -5,6 +5,7 @@ import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.IssueNodeCertificateRequest;
 import io.swarmd.api.IssueNodeCertificateResponse;
+import io.swarmd.ca.route.HostAuthorities;
 import io.swarmd.ca.service.NodeCertificateService;
 import io.swarmd.controlapi.ControlService;
 import io.swarmd.controlapi.home.VolumeHomesService;
@@ -38,6 +39,7 @@ public final class SimulatedManager {
   private final int member;
   private final ManagerGroup members;
   private final DriverControllers drivers;
+  private final HostAuthorities hosts;
   private final Observer observer;
   private Duration clockShift = Duration.ZERO;
   private Optional<Running> running = Optional.empty();
@@ -47,12 +49,13 @@ public final class SimulatedManager {
       NetworkFeed networks, NodeCertificateService certificates, UsageTracker usage) {}
 
   SimulatedManager(SimulatedEnvironment machine, SimulatedGroup group, int member, ManagerGroup members,
-      DriverControllers drivers, Observer observer) {
+      DriverControllers drivers, HostAuthorities hosts, Observer observer) {
     this.machine = machine;
     this.group = group;
     this.member = member;
     this.members = members;
     this.drivers = drivers;
+    this.hosts = hosts;
     this.observer = observer;
   }
 
@@ -76,7 +79,7 @@ public final class SimulatedManager {
     ProcessEnvironment process = new ProcessEnvironment(machine, clockShift);
     LocalStore store = LocalStore.start(process, group.log(member), Metrics.NONE);
     UsageTracker usage = new UsageTracker(process, store);
-    Leadership leadership = new Leadership(process, store, members, place(), drivers, usage, observer);
+    Leadership leadership = new Leadership(process, store, members, place(), drivers, hosts, usage, observer);
     ControlService control =
         new ControlService(process, observer.storeOf("control-api", store), members, Runnable::run);
     NetworkFeed networks = new NetworkFeed(process, store, NetworkLimits.standard());

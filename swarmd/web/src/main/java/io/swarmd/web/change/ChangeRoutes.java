@@ -69,14 +69,14 @@ public record ChangeRoutes(Managers managers) {
   private ObjectNode scaling(Call call) {
     JsonNode wanted = call.body();
     if (!wanted.isObject()) {
-      throw Failure.invalid("an object with cpu, memory, min and max is expected");
+      throw Failure.invalid("an object with cpu, memory, requests, min and max is expected");
     }
     Service service = service(call);
     ServiceSpec.Builder spec = service.getSpec().toBuilder().setAnnotations(Scaling.without(service.getSpec().getAnnotations()));
     wanted.properties().forEach(setting -> {
       String label = Scaling.PREFIX + "." + setting.getKey();
       if (!Scaling.LABELS.contains(label)) {
-        throw Failure.invalid(VisibleText.value(setting.getKey()) + " is none of cpu, memory, min, max");
+        throw Failure.invalid(VisibleText.value(setting.getKey()) + " is none of cpu, memory, requests, min, max");
       }
       spec.getAnnotationsBuilder().putLabels(label, setting.getValue().asText());
     });

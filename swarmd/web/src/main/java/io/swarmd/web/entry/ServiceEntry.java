@@ -1,5 +1,6 @@
 package io.swarmd.web.entry;
 
+import io.swarmd.api.Annotations;
 import io.swarmd.api.ConfigReference;
 import io.swarmd.api.Endpoint.VirtualIP;
 import io.swarmd.api.Mount;
@@ -14,8 +15,9 @@ import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.Rollout;
 import io.swarmd.api.v1.ScalingStatus;
 import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.route.Door;
+import io.swarmd.model.route.Route;
 import io.swarmd.model.scaling.Scaling;
-import io.swarmd.model.scaling.ScalingTarget;
 import io.swarmd.model.scaling.ScalingText;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.sticky.Sticky;
@@ -79,13 +81,18 @@ public final class ServiceEntry {
   }
 
   private static void scaling(Service service, Entry entry) {
+    Annotations labels = service.getSpec().getAnnotations();
+    entry.flag("routed", labels.containsLabels(Route.LABEL) || Door.is(labels));
     ScalingText.reason(service).ifPresent(reason -> entry.text("scaleReason", reason));
     Scaling.of(service.getSpec()).ifPresent(scaling -> {
       ScalingStatus status = service.getScaling();
       entry.text("scaleRule", ScalingText.rule(scaling)).number("scaleMin", scaling.min()).number("scaleMax", scaling.max())
           .flag("scaleAtMax", status.getReason() == ScalingStatus.Reason.AT_MAX);
-      scaling.targets().forEach(target ->
-          entry.number(target.kind() == ScalingTarget.Kind.CPU ? "scaleCpu" : "scaleMemory", target.percent()));
+      scaling.targets().forEach(target -> entry.number(switch (target.kind()) {
+        case CPU -> "scaleCpu";
+        case MEMORY -> "scaleMemory";
+        case REQUESTS -> "scaleRequests";
+      }, target.percent()));
       if (status.hasLastChange()) {
         entry.text("scaleChange", ScalingText.change(status.getLastChange()))
             .time("scaleChanged", status.getLastChange().getAt());

@@ -10,6 +10,7 @@ import {finishLogin, login} from './login.js';
 import {node} from './node.js';
 import {names} from './names.js';
 import {networks} from './networks.js';
+import {followRoutes, routes} from './routes.js';
 import {service} from './service.js';
 import {services} from './services.js';
 import {fact, isKnown} from './swarm.js';
@@ -19,7 +20,7 @@ import {volumes} from './volumes.js';
 import {clock} from './words.js';
 
 const PAGES = {
-  '': ['Swarm', home], 'services': ['Services', services], 'networks': ['Networks', networks],
+  '': ['Swarm', home], 'services': ['Services', services], 'routes': ['Routes', routes], 'networks': ['Networks', networks],
   'volumes': ['Volumes', volumes], 'names': ['Secrets', names], 'events': ['Events', events],
 };
 const THINGS = {node, service};
@@ -103,6 +104,9 @@ function update() {
     shown = name;
     page.enter?.();
     followUsage(page.usage, soon);
+  }
+  if (connection.state === 'live') {
+    followRoutes(name === 'routes', soon);
   }
   try {
     page.update(search.value.trim().toLowerCase());

@@ -6,7 +6,7 @@ import {ago} from './words.js';
 
 /** The member of a request, that of a service, and the name of its field. */
 const SETTINGS = [['min', 'scaleMin', 'Fewest tasks'], ['max', 'scaleMax', 'Most tasks'], ['cpu', 'scaleCpu', 'CPU target, %'],
-  ['memory', 'scaleMemory', 'Memory target, %']];
+  ['memory', 'scaleMemory', 'Memory target, %'], ['requests', 'scaleRequests', 'Requests a second for a task']];
 
 /** Sends a change, and shows why it was refused or what the manager made of it. */
 async function send(path, body, answer) {

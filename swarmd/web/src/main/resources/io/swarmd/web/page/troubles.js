@@ -1,6 +1,7 @@
 // Problems, the worst first. Temporary states of a healthy swarm are not included.
 
 import {facts, isDown, nodeName, tasksOf, tasksOn, versions} from './facts.js';
+import {routeTroubles} from './routes.js';
 import {fact, swarm} from './swarm.js';
 import {ago, count} from './words.js';
 
@@ -109,6 +110,6 @@ function ofVolume(volume) {
 /** Returns all problems: the name of the object, a text that follows it, and a link. */
 export function troubles() {
   const all = [...ofManagers(), ...ofUpgrade(), ...facts.nodes.map(ofNode), ...facts.services.map(ofService),
-    ...[...swarm.volumes.values()].map(ofVolume)].filter(one => one);
+    ...[...swarm.volumes.values()].map(ofVolume), ...routeTroubles()].filter(one => one);
   return all.sort((one, other) => Number(Boolean(other.grave)) - Number(Boolean(one.grave)));
 }

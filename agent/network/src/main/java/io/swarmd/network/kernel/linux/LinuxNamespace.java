@@ -313,6 +313,13 @@ final class LinuxNamespace implements NetworkNamespace {
   }
 
   @Override
+  public boolean isConnected(Set<IpAddress> peers) {
+    try (NetlinkSocket sockets = inside(() -> new NetlinkSocket(NetlinkSocket.SOCKETS))) {
+      return ProgramSockets.isConnected(sockets, peers);
+    }
+  }
+
+  @Override
   public Optional<Claim> claim(String part) {
     return inside(() -> NamespaceClaim.claim(part));
   }

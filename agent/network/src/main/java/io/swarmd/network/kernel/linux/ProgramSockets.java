@@ -4,6 +4,7 @@ import io.swarmd.model.address.IpAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -14,6 +15,7 @@ final class ProgramSockets {
   private static final int DESTROY = 21;
   /** The TCP states in which the peer may still send data: SYN_SENT, ESTABLISHED, FIN_WAIT1 and FIN_WAIT2. */
   private static final int RECEIVING = 1 << 1 | 1 << 2 | 1 << 4 | 1 << 5;
+  private static final int ESTABLISHED = 1 << 1;
   private static final int LISTENING = 1 << 10;
   /** The state of unconnected UDP sockets, which accept datagrams from any address. */
   private static final int UNCONNECTED = 1 << 7;
@@ -42,6 +44,11 @@ final class ProgramSockets {
     int states = protocol == Connections.TCP ? LISTENING : UNCONNECTED;
     return Stream.of(Family.IPV4, Family.IPV6).flatMap(family -> open(socket, family, protocol, states).stream())
         .anyMatch(open -> open.ends().ownPort() == port);
+  }
+
+  static boolean isConnected(NetlinkSocket socket, Set<IpAddress> peers) {
+    return Stream.of(Family.IPV4, Family.IPV6).flatMap(family -> open(socket, family, Connections.TCP, ESTABLISHED).stream())
+        .anyMatch(open -> peers.contains(open.ends().other()));
   }
 
   /**

@@ -1,0 +1,98 @@
+package io.swarmd.network;
+
+import io.swarmd.api.v1.NetworkEndpoint;
+import io.swarmd.loop.EventLoop;
+import io.swarmd.model.address.IpAddress;
+import io.swarmd.model.address.Subnet;
+import io.swarmd.model.task.ShownTask;
+import io.swarmd.network.state.ClusterNetworks;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * Tasks that are about to be stopped. Managers announce to all nodes that a task takes no new connections before they tell its
+ * own node to stop it. So once this node has the announcement, the other nodes need only a moment more. Doors then finish their
+ * requests and close their connections, which the task also waits for (routes sheet, 3). Not thread-safe: runs on one loop.
+ */
+final class Withdrawals {
+
+  /** Time for the other nodes to receive the same message and to write their rules. */
+  static final Duration PROPAGATION_DELAY = Duration.ofMillis(500);
+  /** The limit when no manager announces anything, for example when the node itself is stopped. */
+  static final Duration MAX_WAIT = Duration.ofSeconds(3);
+
+  private static final Duration DRAIN_POLL = Duration.ofMillis(100);
+
+  private final EventLoop loop;
+  private final Map<String, Leaving> leaving = new HashMap<>();
+  private ClusterNetworks state = ClusterNetworks.NOTHING;
+
+  /** @param done completes when new connections go to other tasks */
+  private record Leaving(OpenTask task, CompletableFuture<Void> done, boolean settling) {}
+
+  Withdrawals(EventLoop loop) {
+    this.loop = loop;
+  }
+
+  boolean has(String taskId) {
+    return leaving.containsKey(taskId);
+  }
+
+  /** Completes when the task may be stopped. Further calls return the same future. */
+  CompletableFuture<Void> begin(OpenTask task, ClusterNetworks latest) {
+    String id = task.task().getId();
+    if (!has(id)) {
+      CompletableFuture<Void> done = new CompletableFuture<>();
+      leaving.put(id, new Leaving(task, done, false));
+      loop.schedule(MAX_WAIT, () -> {
+        if (has(id) && !leaving.get(id).settling()) {
+          done.complete(null);
+        }
+      });
+      update(latest);
+    }
+    return leaving.get(id).done();
+  }
+
+  /** Applies the latest state from the managers. */
+  void update(ClusterNetworks latest) {
+    state = latest;
+    leaving.replaceAll((_, task) -> {
+      if (task.settling() || task.task().isServing(state)) {
+        return task;
+      }
+      loop.schedule(PROPAGATION_DELAY, () -> drain(task, ShownTask.grace(task.task().task())));
+      return new Leaving(task.task(), task.done(), true);
+    });
+  }
+
+  private void drain(Leaving task, Duration left) {
+    if (!task.done().isDone() && left.isPositive() && isUsedByDoor(task.task())) {
+      loop.schedule(DRAIN_POLL, () -> drain(task, left.minus(DRAIN_POLL)));
+    } else {
+      task.done().complete(null);
+    }
+  }
+
+  /** A door on a lost node will never close its connections. */
+  private boolean isUsedByDoor(OpenTask task) {
+    Set<IpAddress> doors = RequiredNetworks.overlayIds(task.task()).stream()
+        .flatMap(id -> state.members(id).endpoints().values().stream()).filter(NetworkEndpoint::getDoor)
+        .filter(door -> state.isReady(door.getNodeId())).flatMap(door -> door.getAddressesList().stream())
+        .flatMap(address -> Subnet.parseAddress(address).stream()).collect(Collectors.toSet());
+    return !doors.isEmpty() && BestEffort.count("list the connections of task " + task.task().getId(),
+        () -> task.namespace().isConnected(doors) ? 1 : 0) > 0;
+  }
+
+  /** Removes a task that has ended. */
+  void end(String taskId) {
+    Leaving ended = leaving.remove(taskId);
+    if (ended != null) {
+      ended.done().complete(null);
+    }
+  }
+}

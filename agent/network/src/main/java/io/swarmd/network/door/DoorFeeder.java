@@ -1,0 +1,205 @@
+package io.swarmd.network.door;
+
+import io.swarmd.api.Task;
+import io.swarmd.api.v1.CountedRequests;
+import io.swarmd.api.v1.DoorCounters;
+import io.swarmd.api.v1.DoorRoute;
+import io.swarmd.api.v1.RouteCounters;
+import io.swarmd.network.NodeNetworks;
+import io.swarmd.network.state.ClusterNetworks;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps one door in line with its task and the managers' messages, on a thread of its own. Until a manager has sent the routes,
+ * it leaves the door as an earlier daemon did. Thread-safe.
+ */
+final class DoorFeeder {
+
+  private static final Logger log = LoggerFactory.getLogger(DoorFeeder.class);
+  /** While HAProxy starts or a task drains. A WebSocket may hold a drain for long, so the pause grows. */
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+  private static final Duration LAST_PAUSE = Duration.ofSeconds(1);
+  /** After this time the kernel and HAProxy are read again. */
+  private static final Duration COMPARE = Duration.ofMinutes(1);
+  /** One network that a new door cannot join must not keep it from serving the others. */
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final int CLASSES = 5;
+
+  private final NodeNetworks networks;
+  private final Path directory;
+  private final HaproxySocket socket;
+  private final Semaphore news = new Semaphore(0);
+  private final CompletableFuture<Void> filled = new CompletableFuture<>();
+  private volatile Task task;
+  private volatile ClusterNetworks state = ClusterNetworks.NOTHING;
+  private volatile Map<String, Served> served = Map.of();
+  private volatile boolean closed;
+  private boolean started;
+
+  // Only for the thread.
+  private Optional<Haproxy> haproxy = Optional.empty();
+  private Optional<Task> connected = Optional.empty();
+  private Map<String, String> networkProblems = Map.of();
+  private String lastFailure = "";
+
+  /** @param problem empty if there is none */
+  private record Served(String backend, String problem) {}
+
+  DoorFeeder(Task task, NodeNetworks networks, Path directory) {
+    this.task = task;
+    this.networks = networks;
+    this.directory = directory;
+    this.socket = new HaproxySocket(directory.resolve("api.sock"));
+  }
+
+  /** Starts it, unless that was done. The result completes when the door has all routes. */
+  synchronized CompletableFuture<Void> start() {
+    if (!started) {
+      started = true;
+      Thread.ofVirtual().name("door").start(this::run);
+    }
+    return filled.copy();
+  }
+
+  void update(Task latest) {
+    task = latest;
+    news.release();
+  }
+
+  void close() {
+    closed = true;
+    news.release();
+  }
+
+  private void run() {
+    Runnable unfollow = networks.follow(latest -> {
+      state = latest;
+      news.release();
+    });
+    long begun = System.nanoTime();
+    long compared = begun;
+    Duration pause = FIRST_PAUSE;
+    try {
+      while (!closed) {
+        if (System.nanoTime() - compared >= COMPARE.toNanos()) {
+          compared = System.nanoTime();
+          haproxy = Optional.empty();
+          connected = Optional.empty();
+        }
+        boolean isLate = System.nanoTime() - begun > PATIENCE.toNanos();
+        boolean hasNews = news.tryAcquire((feed(isLate) ? COMPARE : pause).toMillis(), TimeUnit.MILLISECONDS);
+        news.drainPermits();
+        pause = hasNews ? FIRST_PAUSE : pause.compareTo(LAST_PAUSE) < 0 ? pause.plus(pause.dividedBy(10)) : pause;
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    } finally {
+      unfollow.run();
+    }
+  }
+
+  /** Returns whether nothing is left to do. */
+  private boolean feed(boolean isLate) {
+    ClusterNetworks known = state;
+    Task own = task;
+    if (known.door().config().isEmpty()) {
+      return true;
+    }
+    try {
+      if (connected.filter(last -> last.getNetworksList().equals(own.getNetworksList())).isEmpty()) {
+        networkProblems = networks.connectDoor(own);
+        connected = Optional.of(own);
+      }
+      Set<String> joined =
+          networkProblems.keySet().stream().filter(id -> networkProblems.get(id).isEmpty()).collect(Collectors.toSet());
+      Haproxy door = haproxy.isPresent() ? haproxy.get() : new Haproxy(socket, directory);
+      haproxy = Optional.empty();
+      boolean settled = door.write(DoorPlan.of(known, joined));
+      haproxy = Optional.of(door);
+      served = served(door, known);
+      lastFailure = "";
+      if (isLate || hasAll(known, joined)) {
+        filled.complete(null);
+      }
+      // A network may be refused for a moment, as while the one that had its VXLAN id is still here.
+      connected = connected.filter(_ -> joined.size() == networkProblems.size());
+      return settled && filled.isDone() && connected.isPresent();
+    } catch (IOException | RuntimeException failure) {
+      if (isLate && !closed && !failure.toString().equals(lastFailure)) {
+        lastFailure = failure.toString();
+        log.warn("the door cannot be brought up to date: {}", failure.getMessage());
+      }
+      return false;
+    }
+  }
+
+  /** Other nodes get the door's address in a network with the same message as this one. */
+  private boolean hasAll(ClusterNetworks known, Set<String> joined) {
+    return known.door().routes().values().stream().flatMap(route -> route.getNetworkIdsList().stream())
+        .allMatch(id -> joined.contains(id) && known.members(id).endpoints().containsKey(task.getId()));
+  }
+
+  private Map<String, Served> served(Haproxy door, ClusterNetworks known) {
+    Map<String, String> refused = door.refusedCertificates();
+    Map<String, Served> all = new HashMap<>();
+    door.backends().forEach((name, backend) -> {
+      DoorRoute route = known.door().routes().get(name);
+      all.put(name, new Served(backend, route.getNetworkIdsList().stream().limit(1)
+          .map(id -> networkProblems.getOrDefault(id, ""))
+          .filter(problem -> !problem.isEmpty()).findFirst().map("a door cannot join the service's network: "::concat)
+          .or(() -> Optional.ofNullable(refused.get(name.split("/", 2)[0])).map("a door refuses the certificate; "::concat))
+          .orElse("")));
+    });
+    return all;
+  }
+
+  /** Asks HAProxy, and blocks meanwhile. Empty if it does not answer. */
+  Optional<DoorCounters> counters() {
+    DoorCounters.Builder counters = DoorCounters.newBuilder();
+    try {
+      for (Map.Entry<String, Served> route : served.entrySet()) {
+        for (Map<String, String> row : socket.table("show stat " + route.getValue().backend() + " 6 -1", ",")) {
+          add(route.getKey(), route.getValue(), row, counters);
+        }
+      }
+      return closed || !filled.isDone() ? Optional.empty() : Optional.of(counters.build());
+    } catch (IOException silent) {
+      return Optional.empty();
+    }
+  }
+
+  private static void add(String name, Served route, Map<String, String> row, DoorCounters.Builder counters) {
+    List<Long> answers = IntStream.rangeClosed(1, CLASSES).mapToObj(digit -> number(row, "hrsp_" + digit + "xx")).toList();
+    String server = row.get("svname");
+    if (server.equals("BACKEND")) {
+      counters.addRoutes(RouteCounters.newBuilder().setName(name).addAllAnswers(answers)
+          .setResponseMillis((int) number(row, "rtime")).setProblem(route.problem()));
+    } else if (!server.equals(Haproxy.WAITING_SERVER)) {
+      // A task that breaks off or takes no connection has given no status, and has failed all the same.
+      long broken = number(row, "eresp") + number(row, "econ") + number(row, "wredis");
+      String taskId = DoorPlan.Server.taskOf(server);
+      CountedRequests others = counters.getTasksOrDefault(taskId, CountedRequests.getDefaultInstance());
+      counters.putTasks(taskId, CountedRequests.newBuilder().setBad(others.getBad() + answers.getLast() + broken)
+          .setAll(others.getAll() + answers.stream().mapToLong(Long::longValue).sum() + broken).build());
+    }
+  }
+
+  private static long number(Map<String, String> row, String column) {
+    String text = row.getOrDefault(column, "");
+    return text.isEmpty() ? 0 : Long.parseLong(text);
+  }
+}

@@ -1,0 +1,241 @@
+package io.swarmd.network.door;
+
+import io.swarmd.api.v1.DoorCertificate;
+import io.swarmd.model.digest.Sha256;
+import io.swarmd.model.route.Door;
+import io.swarmd.network.door.DoorPlan.Server;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * What a running HAProxy holds. It is read once, also from a door that an earlier daemon filled; after that only differences are
+ * written. After an {@link IOException} it has to be read again. Methods block. Not thread-safe.
+ */
+final class Haproxy {
+
+  /** In each backend, for the time without tasks. */
+  static final String WAITING_SERVER = "wait";
+
+  /** Ends the key of the option that holds the digest of a host's certificate, which HAProxy cannot return. */
+  private static final String DIGEST = ".pem";
+
+  private final HaproxySocket socket;
+  private final Path directory;
+  private final Entries routes;
+  private final Entries options;
+  private final Entries proxies;
+  /** By backend and name: whether the server takes requests. Others are deleted once they have no connection. */
+  private final Map<String, Map<String, Boolean>> servers = new HashMap<>();
+  /** By host: the certificate that HAProxy has, or has refused. Digests are computed only for others. */
+  private final Map<String, DoorCertificate> offered = new HashMap<>();
+  private final Map<String, String> refused = new HashMap<>();
+  private int lastBackend;
+
+  /** One of HAProxy's maps. */
+  private final class Entries {
+    private final String file;
+    private final Map<String, String> held = new HashMap<>();
+
+    Entries(String name) throws IOException {
+      this.file = directory.resolve(name).toString();
+      for (String line : socket.ask("show map " + file).lines().toList()) {
+        String[] words = line.split(" ", -1);
+        if (words.length != 3 || !words[0].startsWith("0x")) {
+          throw new HaproxySocket.Refusal(line);
+        }
+        held.put(words[1], words[2]);
+      }
+    }
+
+    void putAll(Map<String, String> wanted) throws IOException {
+      for (Map.Entry<String, String> entry : wanted.entrySet()) {
+        String before = held.put(entry.getKey(), entry.getValue());
+        if (!entry.getValue().equals(before)) {
+          socket.run((before == null ? "add" : "set") + " map " + file + " " + entry.getKey() + " " + entry.getValue());
+        }
+      }
+    }
+
+    void retainAll(Set<String> keys) throws IOException {
+      for (String key : held.keySet().stream().filter(old -> !keys.contains(old)).toList()) {
+        socket.run("del map " + file + " " + key);
+        held.remove(key);
+      }
+    }
+  }
+
+  Haproxy(HaproxySocket socket, Path directory) throws IOException {
+    this.socket = socket;
+    this.directory = directory;
+    this.routes = new Entries("routes");
+    this.options = new Entries("options");
+    this.proxies = new Entries("proxies");
+    for (Map<String, String> row : socket.table("show servers state", " ")) {
+      if (!row.get("srv_name").equals(WAITING_SERVER)) {
+        servers.computeIfAbsent(row.get("be_name"), _ -> new HashMap<>())
+            .put(row.get("srv_name"), row.get("srv_admin_state").equals("0"));
+      }
+    }
+    lastBackend = routes.held.values().stream().mapToInt(backend -> Integer.parseInt(backend.substring(1))).max().orElse(0);
+  }
+
+  /** The backend of each route that it has, by the route's name. */
+  Map<String, String> backends() {
+    return routes.held.entrySet().stream()
+        .collect(Collectors.toMap(entry -> entry.getKey().substring(0, entry.getKey().length() - 1), Map.Entry::getValue));
+  }
+
+  /** Why HAProxy does not take the certificates of some hosts. */
+  Map<String, String> refusedCertificates() {
+    return Map.copyOf(refused);
+  }
+
+  /**
+   * Writes the plan. A route gets its password before its first task, and its tasks before its first request.
+   *
+   * @return false if something has to wait for open connections, so that this has to be called again soon
+   */
+  boolean write(DoorPlan plan) throws IOException {
+    Map<String, String> backends = chooseBackends(plan);
+    Map<String, String> wanted = plan.commonOptions();
+    backends.forEach((name, backend) -> wanted.putAll(DoorPlan.options(plan.table().routes().get(name), backend)));
+    options.putAll(wanted);
+    Map<String, String> trusted = new HashMap<>();
+    plan.table().config().orElseThrow().getTrustedProxiesList().forEach(subnet -> trusted.put(subnet, "on"));
+    proxies.putAll(trusted);
+    proxies.retainAll(trusted.keySet());
+    Map<String, Set<String>> serving = new HashMap<>();
+    Map<String, String> keys = new HashMap<>();
+    for (Map.Entry<String, String> route : backends.entrySet()) {
+      serving.put(route.getValue(), enable(route.getValue(), plan.servers().get(route.getKey())));
+      keys.put(route.getKey() + "/", route.getValue());
+    }
+    routes.putAll(keys);
+    routes.retainAll(keys.keySet());
+    boolean drained = drain(serving, plan.lost());
+    writeCertificates(plan.table().certificates());
+    Set<String> kept = new HashSet<>(wanted.keySet());
+    plan.table().certificates().keySet().forEach(host -> kept.add(host + DIGEST));
+    options.retainAll(kept);
+    return drained && backends.size() == plan.table().routes().size();
+  }
+
+  /** A route keeps its backend. */
+  private Map<String, String> chooseBackends(DoorPlan plan) throws IOException {
+    Map<String, String> chosen = backends();
+    Set<String> used = new HashSet<>(chosen.values());
+    used.addAll(servers.keySet());
+    chosen.keySet().retainAll(plan.table().routes().keySet());
+    for (String name : plan.table().routes().keySet()) {
+      if (!chosen.containsKey(name)) {
+        freeBackend(used).ifPresent(backend -> chosen.put(name, backend));
+      }
+    }
+    return chosen;
+  }
+
+  /** Requests that still wait in the backend of a removed route must not reach the tasks of another. */
+  private Optional<String> freeBackend(Set<String> used) throws IOException {
+    for (int tries = 0; tries < Door.MOST_ROUTES; tries++) {
+      lastBackend = lastBackend % Door.MOST_ROUTES + 1;
+      String backend = "r" + lastBackend;
+      if (used.add(backend)
+          && socket.table("show stat " + backend + " 2 -1", ",").stream().allMatch(row -> row.get("scur").equals("0"))) {
+        return Optional.of(backend);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the names of the servers. */
+  private Set<String> enable(String backend, Set<Server> wanted) throws IOException {
+    Set<String> names = new HashSet<>();
+    for (Server server : wanted) {
+      String name = server.name();
+      names.add(name);
+      Boolean enabled = servers.computeIfAbsent(backend, _ -> new HashMap<>()).put(name, true);
+      if (enabled == null) {
+        // Without both settings of the pool, a server that is added here keeps no connections.
+        socket.run("add server " + backend + "/" + name + " " + server.address() + ":" + server.port()
+            + " pool-max-conn -1 pool-purge-delay 1s" + (server.h2c() ? " proto h2" : ""), "New server registered");
+      }
+      if (enabled == null || !enabled) {
+        socket.run("set server " + backend + "/" + name + " state ready");
+      }
+    }
+    return names;
+  }
+
+  /** Takes other servers out of use, and deletes those without connections. Returns whether all are gone. */
+  private boolean drain(Map<String, Set<String>> serving, Set<String> lost) throws IOException {
+    boolean allGone = true;
+    for (Map.Entry<String, Map<String, Boolean>> backend : servers.entrySet()) {
+      for (String name : List.copyOf(backend.getValue().keySet())) {
+        if (!serving.getOrDefault(backend.getKey(), Set.of()).contains(name)) {
+          String server = "server " + backend.getKey() + "/" + name;
+          backend.getValue().put(name, false);
+          // Only the change into maintenance closes idle connections, and more fall idle while requests end.
+          socket.run("set " + server + " state drain; set " + server + " state maint"
+              + (lost.contains(Server.taskOf(name)) ? "; shutdown sessions " + server : ""));
+          if (socket.ask("del " + server).contains("Server deleted")) {
+            backend.getValue().remove(name);
+          } else {
+            allGone = false;
+          }
+        }
+      }
+    }
+    servers.values().removeIf(Map::isEmpty);
+    return allGone;
+  }
+
+  private void writeCertificates(Map<String, DoorCertificate> wanted) throws IOException {
+    for (DoorCertificate certificate : new TreeMap<>(wanted).values()) {
+      if (!certificate.equals(offered.put(certificate.getHost(), certificate))) {
+        refused.remove(certificate.getHost());
+        try {
+          put(certificate.getHost(), certificate.getPem());
+        } catch (HaproxySocket.Refusal refusal) {
+          socket.ask("abort ssl cert /" + certificate.getHost());
+          refused.put(certificate.getHost(), refusal.getMessage());
+        }
+      }
+    }
+    offered.keySet().retainAll(wanted.keySet());
+    refused.keySet().retainAll(wanted.keySet());
+    for (String key : options.held.keySet()) {
+      String host = key.substring(0, Math.max(0, key.length() - DIGEST.length()));
+      if (key.endsWith(DIGEST) && !wanted.containsKey(host)) {
+        socket.ask("del ssl crt-list " + directory.resolve("certs") + " /" + host + "; del ssl cert /" + host);
+      }
+    }
+  }
+
+  /** It is used for its host alone, whatever other names it has: they may be another team's. */
+  private void put(String host, String pem) throws IOException {
+    String digest = Sha256.hex(pem);
+    String before = options.held.get(host + DIGEST);
+    if (digest.equals(before)) {
+      return;
+    }
+    String list = directory.resolve("certs").toString();
+    if (before == null) {
+      // An earlier daemon may have ended halfway.
+      socket.ask("del ssl crt-list " + list + " /" + host + "; new ssl cert /" + host);
+    }
+    socket.run("set ssl cert /" + host + " <<\n" + pem.strip() + "\n", "Transaction ");
+    socket.run("commit ssl cert /" + host, "Success!");
+    if (before == null) {
+      socket.run("add ssl crt-list " + list + " <<\n/" + host + " " + host + "\n", "Success!");
+    }
+    options.putAll(Map.of(host + DIGEST, digest));
+  }
+}

@@ -1,0 +1,94 @@
+package io.swarmd.network.door;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The command socket of one HAProxy. Each command has a connection of its own, so any thread may call. Methods block. */
+record HaproxySocket(Path path) {
+
+  private static final int SILENCE_MILLIS = 5000;
+  private static final int PART_BYTES = 16 << 10;
+
+  /** HAProxy has answered a command with an error. The message has nothing of the command, which may hold a key. */
+  static final class Refusal extends IOException {
+    private static final long serialVersionUID = 1;
+
+    Refusal(String answer) {
+      super("HAProxy says: " + answer.replaceAll("\\s+", " "));
+    }
+  }
+
+  /** Returns the answer without the space around it. */
+  String ask(String command) throws IOException {
+    ByteBuffer request = ByteBuffer.wrap((command + "\n").getBytes(StandardCharsets.US_ASCII));
+    ByteArrayOutputStream answer = new ByteArrayOutputStream();
+    try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX); Selector selector = Selector.open()) {
+      channel.configureBlocking(false);
+      channel.connect(UnixDomainSocketAddress.of(path));
+      SelectionKey key = channel.register(selector, SelectionKey.OP_WRITE);
+      for (channel.write(request); request.hasRemaining(); channel.write(request)) {
+        await(selector);
+      }
+      key.interestOps(SelectionKey.OP_READ);
+      ByteBuffer part = ByteBuffer.allocate(PART_BYTES);
+      for (int length = 0; length >= 0; length = channel.read(part.clear())) {
+        answer.write(part.array(), 0, length);
+        await(selector);
+      }
+    }
+    return answer.toString(StandardCharsets.UTF_8).strip();
+  }
+
+  private static void await(Selector selector) throws IOException {
+    if (selector.select(_ -> { }, SILENCE_MILLIS) == 0) {
+      throw new IOException("HAProxy does not answer");
+    }
+  }
+
+  /** For commands that answer nothing if they succeed. */
+  void run(String command) throws IOException {
+    String answer = ask(command);
+    if (!answer.isEmpty()) {
+      throw new Refusal(answer);
+    }
+  }
+
+  /** @param success a part of the answer if the command succeeds */
+  void run(String command, String success) throws IOException {
+    String answer = ask(command);
+    if (!answer.contains(success)) {
+      throw new Refusal(answer);
+    }
+  }
+
+  /** The rows of a table, each by the names of its columns. These stand in a line that begins with {@code #}. */
+  List<Map<String, String>> table(String command, String separator) throws IOException {
+    List<Map<String, String>> rows = new ArrayList<>();
+    String[] names = {};
+    for (String line : ask(command).lines().toList()) {
+      if (line.startsWith("# ")) {
+        names = line.substring(2).split(separator, -1);
+      } else if (names.length > 0 && !line.isEmpty()) {
+        String[] values = line.split(separator, -1);
+        Map<String, String> row = new HashMap<>();
+        for (int at = 0; at < Math.min(names.length, values.length); at++) {
+          row.put(names[at], values[at]);
+        }
+        rows.add(row);
+      }
+    }
+    return rows;
+  }
+}

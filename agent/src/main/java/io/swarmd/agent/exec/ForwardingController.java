@@ -1,0 +1,70 @@
+package io.swarmd.agent.exec;
+
+import io.swarmd.agent.access.TaskAccess;
+import io.swarmd.api.ContainerStatus;
+import io.swarmd.api.PortStatus;
+import io.swarmd.api.Task;
+import io.swarmd.api.v1.TaskCounters;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** A controller that adds to the steps of another one, and passes on all questions about the task. */
+public abstract class ForwardingController implements TaskController {
+
+  protected final TaskController controller;
+
+  protected ForwardingController(TaskController controller) {
+    this.controller = controller;
+  }
+
+  @Override
+  public void update(Task task) {
+    controller.update(task);
+  }
+
+  @Override
+  public void onProgress(Consumer<String> listener) {
+    controller.onProgress(listener);
+  }
+
+  @Override
+  public Optional<ContainerStatus> containerStatus() {
+    return controller.containerStatus();
+  }
+
+  @Override
+  public Optional<PortStatus> portStatus() {
+    return controller.portStatus();
+  }
+
+  @Override
+  public Optional<TaskLogs> logs() {
+    return controller.logs();
+  }
+
+  @Override
+  public Optional<TaskAccess> access() {
+    return controller.access();
+  }
+
+  @Override
+  public boolean isMeasured() {
+    return controller.isMeasured();
+  }
+
+  @Override
+  public Optional<TaskCounters> counters() {
+    return controller.counters();
+  }
+
+  @Override
+  public Optional<Instant> startedAt() {
+    return controller.startedAt();
+  }
+
+  @Override
+  public void close() {
+    controller.close();
+  }
+}

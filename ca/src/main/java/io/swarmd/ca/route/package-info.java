@@ -1,0 +1,2 @@
+/** Orders and renews the certificates of routes (routes sheet, 4). */
+package io.swarmd.ca.route;

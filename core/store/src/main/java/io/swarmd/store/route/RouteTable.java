@@ -1,0 +1,229 @@
+package io.swarmd.store.route;
+
+import io.swarmd.api.Annotations;
+import io.swarmd.api.Network;
+import io.swarmd.api.NetworkAttachmentConfig;
+import io.swarmd.api.PortConfig;
+import io.swarmd.api.Secret;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.DoorSettings;
+import io.swarmd.api.v1.Team;
+import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.route.Door;
+import io.swarmd.model.route.DoorSecrets;
+import io.swarmd.model.route.HostNames;
+import io.swarmd.model.route.Route;
+import io.swarmd.model.route.TraefikLabels;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.store.Change;
+import io.swarmd.store.Index;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.access.StoredObjects;
+import io.swarmd.store.access.Teams;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * All routes of a swarm, and why some are not served (routes sheet, 1.2). The control API refuses a change by the same rules, but
+ * a rollback, a policy or Traefik's labels can still bring such a route. Reads only services that have routes. Pure.
+ */
+public final class RouteTable {
+
+  /** While several teams share the doors. */
+  private static final int MOST_OF_TEAM = 250;
+
+  /**
+   * One route.
+   *
+   * @param networkIds where doors reach its tasks; empty for a redirect
+   * @param problem why it is not served; else empty
+   */
+  public record Entry(Route route, Service service, List<String> networkIds, String problem) {
+
+    public int port() {
+      List<Integer> own = service.getSpec().getEndpoint().getPortsList().stream()
+          .filter(port -> port.getProtocol() == PortConfig.Protocol.TCP).map(PortConfig::getTargetPort).distinct().toList();
+      return route.port() != 0 ? route.port() : own.size() == 1 ? own.getFirst() : Door.HTTP;
+    }
+  }
+
+  private final StoreView view;
+  private final DoorSettings settings;
+  private final List<Entry> entries = new ArrayList<>();
+  private final Map<Service, String> unreadable = new HashMap<>();
+  private final Map<String, List<Entry>> servedByHost = new HashMap<>();
+  private final Map<String, Integer> servedByTeam = new HashMap<>();
+  private int served;
+
+  private RouteTable(StoreView view, String lastServiceId) {
+    this.view = view;
+    this.settings = settings(view);
+    List<Service> services = view.find(Index.SERVICE_BY_ROUTE, Index.ROUTED).stream()
+        .sorted(Comparator.comparing((Service service) -> service.getId().equals(lastServiceId))
+            .thenComparing(service -> WireTime.instant(service.getMeta().getCreatedAt()))).toList();
+    services.stream().filter(service -> labels(service).containsLabels(Route.LABEL)).forEach(this::addOwn);
+    services.stream().filter(service -> settings.getTraefikLabels() && !labels(service).containsLabels(Route.LABEL))
+        .forEach(this::addTraefiks);
+  }
+
+  /** Of two services that ask for one name, the older has it. */
+  public static RouteTable of(StoreView view) {
+    return new RouteTable(view, "");
+  }
+
+  /** As {@link #of}, but this service comes after all others. */
+  public static RouteTable withLast(String serviceId, StoreView view) {
+    return new RouteTable(view, serviceId);
+  }
+
+  public static DoorSettings settings(StoreView view) {
+    return DoorSecrets.settings(view.get(Table.SECRET, DoorSecrets.SETTINGS));
+  }
+
+  /** Whether the table may be another one after the change. Quick, and false for all in a swarm without routes. */
+  public static boolean isChangedBy(Change<?> change, StoreView after) {
+    return switch (change.object()) {
+      case Service service -> change.wasOrIs(Service.class, RouteTable::isRouted)
+          && !(change instanceof Change.Updated<?> updated && ((Service) updated.old()).getSpec().equals(service.getSpec()));
+      case Secret secret -> DoorSecrets.is(secret) ? secret.getId().equals(DoorSecrets.SETTINGS) : hasRoutes(after);
+      case Network _ -> hasRoutes(after);
+      default -> Teams.changesPolicy(change) && hasRoutes(after);
+    };
+  }
+
+  private static boolean isRouted(Service service) {
+    return !Index.SERVICE_BY_ROUTE.keys().apply(service).isEmpty();
+  }
+
+  private static boolean hasRoutes(StoreView view) {
+    return !view.find(Index.SERVICE_BY_ROUTE, Index.ROUTED).isEmpty();
+  }
+
+  public static Optional<Service> door(StoreView view) {
+    return view.byName(Table.SERVICE, Door.NAME).stream().filter(service -> Door.is(labels(service))).findFirst();
+  }
+
+  private static Annotations labels(Service service) {
+    return service.getSpec().getAnnotations();
+  }
+
+  private void addOwn(Service service) {
+    Route.of(labels(service)).forEach(route -> add(route, service, Optional.empty()));
+  }
+
+  /** Members may write any such label, so their hosts are checked here. */
+  private void addTraefiks(Service service) {
+    try {
+      TraefikLabels.routes(labels(service)).forEach(route -> add(route, service, Teams.of(service, view)
+          .filter(team -> team.getHostsList().stream().noneMatch(allowed -> HostNames.includes(allowed, route.host())))
+          .map(team -> "add " + route.host() + " to the hosts of team " + team.getName() + " in the access policy")));
+    } catch (IllegalArgumentException unknown) {
+      unreadable.put(service, "give the service the label " + Route.LABEL + ": " + unknown.getMessage());
+    }
+  }
+
+  private void add(Route route, Service service, Optional<String> known) {
+    Optional<String> network = network(service.getSpec());
+    Optional<String> team = Teams.of(service, view).map(Team::getName);
+    Optional<String> problem = known.or(() -> conflict(route, team))
+        .or(() -> route.secrets().stream().filter(name -> secret(name).isEmpty()).findFirst()
+            .map(name -> "there is no secret " + name + ": create it"))
+        .or(() -> Optional.of("doors reach tasks through an overlay network without IPsec, and the service has none: create one "
+            + "(docker network create -d overlay NAME) and add --network NAME")
+            .filter(_ -> network.isEmpty() && route.redirect().isEmpty()))
+        .or(() -> limit(team));
+    // During an update that changes its networks, the service has tasks in both.
+    List<String> networkIds = !route.redirect().isEmpty() ? List.of()
+        : Stream.concat(network.stream(), network(service.getPreviousSpec()).stream()).distinct().toList();
+    Entry entry = new Entry(route, service, networkIds, problem.orElse(""));
+    entries.add(entry);
+    if (problem.isEmpty()) {
+      served++;
+      servedByHost.computeIfAbsent(route.host(), _ -> new ArrayList<>()).add(entry);
+      team.ifPresent(name -> servedByTeam.merge(name, 1, Integer::sum));
+    }
+  }
+
+  /** Members do not get the names of other teams' services. */
+  private Optional<String> conflict(Route route, Optional<String> team) {
+    for (Entry other : servedByHost.getOrDefault(route.host(), List.of())) {
+      Optional<String> its = Teams.of(other.service(), view).map(Team::getName);
+      String owner = team.isEmpty() || team.equals(its) ? "service " + labels(other.service()).getName() : "another service";
+      if (other.route().path().equals(route.path())) {
+        return Optional.of(owner + " has " + route.name() + " already: remove it there first");
+      }
+      if (team.isPresent() && its.isPresent() && !team.equals(its)) {
+        return Optional.of("another team has routes for " + route.host() + ": a host belongs to one team");
+      }
+      if (!route.cert().isEmpty() && !other.route().cert().isEmpty() && !route.cert().equals(other.route().cert())) {
+        return Optional.of(owner + " has another cert= for " + route.host() + ": a host has one certificate");
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> limit(Optional<String> team) {
+    if (served >= Door.MOST_ROUTES) {
+      return Optional.of("a swarm may have " + Door.MOST_ROUTES + " routes: remove some, or use a wildcard");
+    }
+    return team.filter(name -> servedByTeam.getOrDefault(name, 0) >= MOST_OF_TEAM
+            && Teams.policy(view).orElseThrow().message().getTeamsCount() > 1)
+        .map(name -> "team " + name + " may have " + MOST_OF_TEAM + " routes: remove some, or use a wildcard");
+  }
+
+  /** The first overlay network of the spec, or its first encrypted one. */
+  private Optional<String> network(ServiceSpec spec) {
+    return (spec.getTask().getNetworksCount() > 0 ? spec.getTask().getNetworksList() : spec.getNetworksList()).stream()
+        .map(NetworkAttachmentConfig::getTarget).flatMap(id -> view.get(Table.NETWORK, id).stream())
+        .filter(network -> NetworkTraits.overlay(network)
+            && !(NetworkTraits.encrypted(network) && network.hasDriverState() && !NetworkTraits.tunnelled(network)))
+        .min(Comparator.comparing(network -> !NetworkTraits.encrypted(network))).map(Network::getId);
+  }
+
+  public Optional<Secret> secret(String name) {
+    return new StoredObjects(view).secretNamed(name);
+  }
+
+  public DoorSettings settings() {
+    return settings;
+  }
+
+  public List<Entry> entries() {
+    return List.copyOf(entries);
+  }
+
+  public List<Entry> served() {
+    return entries.stream().filter(entry -> entry.problem().isEmpty()).toList();
+  }
+
+  /** The services whose labels for Traefik are not understood, with the reason. */
+  public Map<Service, String> unreadable() {
+    return Map.copyOf(unreadable);
+  }
+
+  /** The networks that doors have to be in. */
+  public SortedSet<String> networkIds() {
+    SortedSet<String> ids = new TreeSet<>();
+    served().forEach(entry -> ids.addAll(entry.networkIds()));
+    return ids;
+  }
+
+  /** The hosts with TLS, each with the name of its {@code cert=}. That is empty if the leader provides the certificate. */
+  public SortedMap<String, String> certificates() {
+    SortedMap<String, String> hosts = new TreeMap<>();
+    served().stream().map(Entry::route).filter(route -> !route.plain())
+        .forEach(route -> hosts.merge(route.host(), route.cert(), (one, other) -> one.isEmpty() ? other : one));
+    return hosts;
+  }
+}

@@ -1,0 +1,2 @@
+/** Finds the routes of a swarm, and says whether they work. */
+package io.swarmd.store.route;

@@ -1,0 +1,103 @@
+package io.swarmd.dispatcher.network;
+
+import io.swarmd.api.Secret;
+import io.swarmd.api.v1.DoorCertificate;
+import io.swarmd.api.v1.DoorConfig;
+import io.swarmd.api.v1.DoorRoute;
+import io.swarmd.api.v1.NetworkChange;
+import io.swarmd.model.route.Door;
+import io.swarmd.model.route.DoorSecrets;
+import io.swarmd.model.route.Route;
+import io.swarmd.model.route.RouteSecrets;
+import io.swarmd.store.Change;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.route.RouteTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The routes, certificates and settings that doors need. Only nodes with a door get them (routes sheet, 2.2). */
+final class DoorItems {
+
+  private static final Logger log = LoggerFactory.getLogger(DoorItems.class);
+
+  private final Topics topics;
+  /** As {@link RouteTable#certificates}. */
+  private Map<String, String> certificates = Map.of();
+
+  DoorItems(Topics topics) {
+    this.topics = topics;
+  }
+
+  static boolean areChangedBy(Change<?> change, StoreView after) {
+    return DoorSecrets.is(change.object()) || RouteTable.isChangedBy(change, after);
+  }
+
+  void apply(List<? extends Change<?>> changes, StoreView after) {
+    boolean changesTable = false;
+    for (Change<?> change : changes) {
+      if (areChangedBy(change, after)) {
+        Optional<String> host = DoorSecrets.hostOf(change.id());
+        changesTable |= host.isEmpty();
+        host.filter(name -> "".equals(certificates.get(name))).flatMap(name -> ordered(name, after))
+            .ifPresent(item -> topics.publish(topics.door(), item, false));
+      }
+    }
+    if (changesTable) {
+      replace(after);
+    }
+  }
+
+  void replace(StoreView view) {
+    RouteTable table = RouteTable.of(view);
+    certificates = table.certificates();
+    List<NetworkChange> items = new ArrayList<>();
+    items.add(NetworkChange.newBuilder().setDoor(DoorConfig.newBuilder()
+        .setThumbprint(DoorSecrets.keys(view.get(Table.SECRET, DoorSecrets.KEYS)).getThumbprint())
+        .addAllTrustedProxies(table.settings().getTrustedProxiesList()).setHttpsPort(Door.ports(table.settings()).getLast()))
+        .build());
+    table.served().forEach(entry -> route(entry, table).ifPresent(items::add));
+    certificates.forEach((host, secret) -> (secret.isEmpty() ? ordered(host, view)
+        : read(table, secret, RouteSecrets::pem).map(pem -> certificate(host, pem, false))).ifPresent(items::add));
+    Set<NetworkChange> kept = items.stream().map(Removals::of).collect(Collectors.toSet());
+    topics.door().items().all().stream().map(Removals::of).filter(removal -> !kept.contains(removal)).toList()
+        .forEach(removal -> topics.publish(topics.door(), removal, false));
+    items.forEach(item -> topics.publish(topics.door(), item, false));
+  }
+
+  /** Empty if its passwords cannot be read: it must not be open to all. */
+  private static Optional<NetworkChange> route(RouteTable.Entry entry, RouteTable table) {
+    Route route = entry.route();
+    Optional<List<String>> logins =
+        route.users().isEmpty() ? Optional.of(List.of()) : read(table, route.users(), RouteSecrets::logins);
+    return logins.map(digests -> NetworkChange.newBuilder().setRoute(DoorRoute.newBuilder().setName(route.name())
+        .setServiceId(entry.service().getId()).addAllNetworkIds(entry.networkIds()).setPort(entry.port()).setStrip(route.strip())
+        .setPlain(route.plain()).setH2C(route.h2c()).setRedirect(route.redirect()).addAllLogins(digests)).build());
+  }
+
+  private static <T> Optional<T> read(RouteTable table, String secret, Function<byte[], T> meaning) {
+    try {
+      return table.secret(secret).map(Secret::getSpec).map(spec -> meaning.apply(spec.getData().toByteArray()));
+    } catch (IllegalArgumentException wrong) {
+      log.warn("a route is not served: secret {} {}", secret, wrong.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<NetworkChange> ordered(String host, StoreView view) {
+    return Optional.of(DoorSecrets.certificate(view.get(Table.SECRET, DoorSecrets.idOf(host))).getIssued().getPem())
+        .filter(pem -> !pem.isEmpty()).map(pem -> certificate(host, pem, true));
+  }
+
+  private static NetworkChange certificate(String host, String pem, boolean ordered) {
+    return NetworkChange.newBuilder().setCertificate(DoorCertificate.newBuilder().setHost(host).setPem(pem).setOrdered(ordered))
+        .build();
+  }
+}

@@ -1,0 +1,128 @@
+package io.swarmd.swarmctl.route;
+
+import com.google.protobuf.Timestamp;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.v1.DoorSettings;
+import io.swarmd.api.v1.ListRoutesRequest;
+import io.swarmd.api.v1.ListRoutesResponse;
+import io.swarmd.api.v1.RetryCertificateRequest;
+import io.swarmd.api.v1.RouteStatus;
+import io.swarmd.model.route.Door;
+import io.swarmd.model.route.DoorSecrets;
+import io.swarmd.model.route.HostNames;
+import io.swarmd.model.text.VisibleText;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.swarmctl.command.ArgumentRule;
+import io.swarmd.swarmctl.command.Command;
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Group;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.Output;
+import io.swarmd.swarmctl.listing.Listing;
+import io.swarmd.swarmctl.text.Columns;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+
+/** The commands for routes. Routes themselves are labels of services. */
+public final class RouteCommands {
+
+  private static final int DATE_LENGTH = 10;
+  private static final Listing<RouteStatus> ROUTES = Listing.<RouteStatus>of(2, RouteStatus::getName, Output::json)
+      .column("Route", RouteStatus::getName)
+      .column("Service", RouteStatus::getServiceName)
+      .column("Target", RouteStatus::getTarget)
+      .column("Tasks", route -> Integer.toString(route.getTasks()))
+      .column("Certificate", route -> route.getIssuer().isEmpty() ? "none" : route.getIssuer())
+      .column("Until", route -> route.hasExpiresAt() ? moment(route.getExpiresAt()).substring(0, DATE_LENGTH) : "")
+      .column("Status", route -> route.getProblem().isEmpty() ? "ok" : "problem")
+      .wide()
+      .column("Requests", route -> route.hasRates() ? perSecond(route.getRates().getRequests()) : "")
+      .column("Errors", route -> route.hasRates() ? perSecond(route.getRates().getErrors()) : "")
+      .column("Time", route -> route.getRates().getRequests() > 0 ? route.getRates().getResponseMillis() + " ms" : "")
+      .column("Next Order", route -> route.hasNextTry() ? moment(route.getNextTry()) : "")
+      .column("Problem", RouteStatus::getProblem);
+
+  private RouteCommands() {}
+
+  public static Group group() {
+    return Group.of("route", "Host names that lead to services",
+        Command.of("ls", "List routes, and say why one does not work", "", ArgumentRule.none("ls command takes no arguments"),
+            ROUTES.flags(), in -> ROUTES.show(in, () -> list(in).getRoutesList(), routes -> explain(in, routes))),
+        Command.of("retry", "Order the certificates of hosts now, without waiting for the next try", "<host>...",
+            ArgumentRule.some("host missing"), List.of(), in -> in.forEachArgument(host -> retry(in, host))),
+        Command.of("ca", "Print the certificate of the CA that signs local names", "",
+            ArgumentRule.none("ca command takes no arguments"), List.of(), RouteCommands::printAuthority),
+        Command.of("settings", "Show the settings of routes, which 'cluster update' changes", "",
+            ArgumentRule.none("settings command takes no arguments"), List.of(), RouteCommands::printSettings));
+  }
+
+  /** Makes a call that managers of earlier releases do not know. */
+  public static <T> T call(Supplier<T> call) {
+    try {
+      return call.get();
+    } catch (StatusRuntimeException failed) {
+      throw failed.getStatus().getCode() == Status.Code.UNIMPLEMENTED
+          ? new CommandException("routes need a newer swarmd on all managers") : failed;
+    }
+  }
+
+  private static ListRoutesResponse list(Invocation in) {
+    return call(() -> in.routes().listRoutes(ListRoutesRequest.getDefaultInstance()));
+  }
+
+  private static String moment(Timestamp time) {
+    return WireTime.instant(time).truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  private static String perSecond(double rate) {
+    return String.format(Locale.ROOT, "%.1f/s", rate);
+  }
+
+  private static void explain(Invocation in, List<RouteStatus> routes) {
+    List<RouteStatus> failing = routes.stream().filter(route -> !route.getProblem().isEmpty()).toList();
+    if (!failing.isEmpty()) {
+      in.out().println();
+    }
+    for (RouteStatus route : failing) {
+      boolean isOfOrder = route.hasNextTry() && route.getProblem().contains("certificate");
+      in.out().println(VisibleText.value((route.getTarget().isEmpty() ? route.getServiceName() : route.getName()) + ": "
+          + route.getProblem() + (isOfOrder ? "; next try at " + moment(route.getNextTry()) : "")));
+    }
+  }
+
+  private static void retry(Invocation in, String typed) {
+    String host;
+    try {
+      host = HostNames.parse(typed.split("/", 2)[0]);
+    } catch (IllegalArgumentException wrong) {
+      throw new CommandException(wrong.getMessage());
+    }
+    var _ = call(() -> in.routes().retryCertificate(RetryCertificateRequest.newBuilder().setHost(host).build()));
+    in.out().println(host);
+  }
+
+  private static void printAuthority(Invocation in) {
+    String pem = list(in).getLocalCa();
+    if (pem.isEmpty()) {
+      throw new CommandException("the swarm makes this CA with its first route that has TLS");
+    }
+    in.out().print(pem);
+  }
+
+  private static void printSettings(Invocation in) {
+    ListRoutesResponse answer = list(in);
+    if (!answer.hasSettings()) {
+      throw new CommandException("you may not see the settings of routes: that is for admins");
+    }
+    DoorSettings settings = answer.getSettings();
+    Columns.properties().property("Ports", Door.ports(settings).getFirst() + "," + Door.ports(settings).getLast())
+        .property("ACME URL", DoorSecrets.acmeUrl(settings)).optional("ACME CA", settings.getAcmeCa().isEmpty() ? "" : "set")
+        .optional("ACME Email", settings.getAcmeEmail()).optional("ACME EAB", settings.getAcmeEab())
+        .optional("ACME DNS Hook", settings.getAcmeDnsHook())
+        .optional("Trusted Proxies", String.join(",", settings.getTrustedProxiesList()))
+        .property("Traefik Labels", Boolean.toString(settings.getTraefikLabels())).print(in.out());
+  }
+}

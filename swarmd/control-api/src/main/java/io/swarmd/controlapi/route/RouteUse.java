@@ -1,0 +1,165 @@
+package io.swarmd.controlapi.route;
+
+import io.swarmd.api.Annotations;
+import io.swarmd.api.PortConfig;
+import io.swarmd.api.Secret;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.DoorSettings;
+import io.swarmd.controlapi.call.Calls;
+import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.identity.IdentityException;
+import io.swarmd.identity.certificate.PrivateKeys;
+import io.swarmd.model.route.Door;
+import io.swarmd.model.route.HostNames;
+import io.swarmd.model.route.Route;
+import io.swarmd.model.route.RouteSecrets;
+import io.swarmd.store.Index;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.Transaction;
+import io.swarmd.store.route.RouteTable;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Refuses changes after which a route would not be served (routes sheet, 1.2). The checks run in the transaction, so of two
+ * callers only one gets a name. Only what a change adds counts, so that a service can always be mended.
+ */
+public final class RouteUse {
+
+  /** The type of a DNS name among the names of a certificate. */
+  private static final Integer DNS_NAME = 2;
+
+  private RouteUse() {}
+
+  /**
+   * Call this after the write. Returns the service.
+   *
+   * @param before an empty spec if the service is new
+   */
+  public static Service checkService(Transaction tx, ServiceSpec before, Service service) {
+    Annotations labels = service.getSpec().getAnnotations();
+    if (Door.is(before.getAnnotations()) ? !Door.is(labels)
+        : labels.containsLabels(Door.LABEL) || (!before.hasAnnotations() && labels.getName().equalsIgnoreCase(Door.NAME))) {
+      throw Refusal.invalidArgument("the name " + Door.NAME + " and the label " + Door.LABEL + " belong to the service that "
+          + "managers run for routes");
+    }
+    StoreView all = Calls.unfiltered(tx);
+    if (labels.containsLabels(Route.LABEL)) {
+      checkRoutes(tx, all, before, service);
+    } else if (!Door.is(labels) && !all.find(Index.SERVICE_BY_ROUTE, Index.ROUTED).isEmpty()) {
+      checkKeepsOffDoors(all, before, service.getSpec());
+    }
+    return service;
+  }
+
+  private static void checkRoutes(Transaction tx, StoreView all, ServiceSpec before, Service service) {
+    List<Route> old = Route.of(before.getAnnotations());
+    List<Route> routes = Route.of(service.getSpec().getAnnotations());
+    boolean sameNetworks = before.getTask().getNetworksList().equals(service.getSpec().getTask().getNetworksList());
+    if (routes.isEmpty() || (old.containsAll(routes) && sameNetworks)) {
+      return;
+    }
+    RouteTable table = RouteTable.withLast(service.getId(), all);
+    for (RouteTable.Entry entry : table.entries()) {
+      Route route = entry.route();
+      if (entry.service().getId().equals(service.getId()) && (!sameNetworks || !old.contains(route))) {
+        Optional.of(entry.problem()).filter(problem -> !problem.isEmpty())
+            .or(() -> route.secrets().stream().flatMap(name -> unusable(route, table.secret(name).orElseThrow()).stream())
+                .findFirst())
+            .ifPresent(problem -> {
+              throw Refusal.invalidArgument("route " + route.name() + ": " + problem);
+            });
+      }
+    }
+    checkPortsAreFree(tx, all, table.settings());
+  }
+
+  /** The service of the doors comes a moment after the first route, and a deploy is checked before either exists. */
+  private static void checkKeepsOffDoors(StoreView all, ServiceSpec before, ServiceSpec spec) {
+    for (int port : Door.ports(RouteTable.settings(all))) {
+      if (publishes(spec, port) && !publishes(before, port) && !RouteTable.of(all).served().isEmpty()) {
+        throw Refusal.invalidArgument("port '" + port + "' is already in use by the doors of routes: give the service the label "
+            + Route.LABEL + " in place of the port");
+      }
+    }
+  }
+
+  private static boolean publishes(ServiceSpec spec, int port) {
+    return spec.getEndpoint().getPortsList().stream()
+        .anyMatch(its -> its.getPublishedPort() == port && its.getProtocol() == PortConfig.Protocol.TCP);
+  }
+
+  static void checkPortsAreFree(StoreView visible, StoreView all, DoorSettings settings) {
+    for (int port : Door.ports(settings)) {
+      all.find(Index.SERVICE_BY_PORT, Integer.toString(port)).stream()
+          .filter(other -> !Door.is(other.getSpec().getAnnotations()) && publishes(other.getSpec(), port)).findFirst()
+          .ifPresent(other -> {
+            throw Refusal.invalidArgument("routes need port " + port + ", which " + nameFor(visible, other)
+                + " publishes: remove "
+                + "it there, or give routes other ports with \"swarmctl cluster update default --route-ports 8080,8443\"");
+          });
+    }
+  }
+
+  private static String nameFor(StoreView visible, Service service) {
+    return visible.get(Table.SERVICE, service.getId()).isPresent() ? "service " + service.getSpec().getAnnotations().getName()
+        : "another service";
+  }
+
+  /** For new data of a secret. */
+  public static void checkSecret(Transaction tx, Secret next) {
+    users(Calls.unfiltered(tx), next).flatMap(service -> Route.of(service.getSpec().getAnnotations()).stream())
+        .flatMap(route -> unusable(route, next).stream()).findFirst().ifPresent(problem -> {
+          throw Refusal.invalidArgument("a route uses this secret, and the new " + problem);
+        });
+  }
+
+  public static void checkUnused(Transaction tx, Secret secret) {
+    users(Calls.unfiltered(tx), secret).filter(_ -> !secret.getFormer()).findFirst().ifPresent(service -> {
+      throw Refusal.invalidArgument("secret '" + secret.getSpec().getAnnotations().getName() + "' is in use by a route of "
+          + nameFor(tx, service));
+    });
+  }
+
+  private static Stream<Service> users(StoreView all, Secret secret) {
+    return all.find(Index.SERVICE_BY_ROUTE, Index.ROUTED).stream().filter(service -> Route.of(service.getSpec().getAnnotations())
+        .stream().flatMap(route -> route.secrets().stream())
+        .anyMatch(secret.getSpec().getAnnotations().getName()::equalsIgnoreCase));
+  }
+
+  private static Optional<String> unusable(Route route, Secret secret) {
+    String name = secret.getSpec().getAnnotations().getName();
+    byte[] data = secret.getSpec().getData().toByteArray();
+    try {
+      if (name.equalsIgnoreCase(route.users())) {
+        var _ = RouteSecrets.logins(data);
+      }
+      if (name.equalsIgnoreCase(route.cert())) {
+        checkCertificate(route.host(), data);
+      }
+      return Optional.empty();
+    } catch (IllegalArgumentException wrong) {
+      return Optional.of("secret " + name + " " + wrong.getMessage());
+    } catch (IdentityException | CertificateParsingException unreadable) {
+      return Optional.of("secret " + name + " has no RSA or ECDSA key with its certificate");
+    }
+  }
+
+  private static void checkCertificate(String host, byte[] data) throws CertificateParsingException {
+    var _ = RouteSecrets.pem(data);
+    X509Certificate leaf = RouteSecrets.leaf(data);
+    if (!PrivateKeys.matches(PrivateKeys.parse(data), leaf.getPublicKey())) {
+      throw new IllegalArgumentException("has a key that does not fit its first certificate");
+    }
+    if (Stream.ofNullable(leaf.getSubjectAlternativeNames()).flatMap(Collection::stream)
+        .noneMatch(name -> name.getFirst().equals(DNS_NAME) && HostNames.certifies((String) name.get(1), host))) {
+      throw new IllegalArgumentException("has a certificate that is not valid for " + host);
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.swarmd.simulation.certificate;
+
+import io.swarmd.api.v1.DoorKeys;
+import io.swarmd.api.v1.HostCertificate;
+import io.swarmd.api.v1.IssuedChain;
+import io.swarmd.ca.route.HostAuthorities;
+import io.swarmd.loop.Environment;
+import io.swarmd.loop.EventLoop;
+import io.swarmd.model.time.WireTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The public CA of a simulated cluster, which outlives its managers. Its certificates are texts without a signature. */
+public final class SimulatedAcme implements HostAuthorities {
+
+  private static final Duration LIFETIME = Duration.ofDays(45);
+  private static final Duration LOCAL_LIFETIME = Duration.ofDays(90);
+  private static final Duration LATENCY = Duration.ofMillis(300);
+
+  private final Environment environment;
+  private final Map<String, Reach> names = new HashMap<>();
+  private final List<Instant> orders = new ArrayList<>();
+  /** By the address of the order; empty while the CA still works on it. */
+  private final Map<String, Optional<IssuedChain>> issued = new HashMap<>();
+  private final Map<String, Instant> earlyWindows = new HashMap<>();
+  private Optional<EventLoop> loop = Optional.empty();
+  private Optional<Failure> failure = Optional.empty();
+
+  public SimulatedAcme(Environment environment) {
+    this.environment = environment;
+  }
+
+  /** Sets what a request to the name finds. Without this call it leads to a door. */
+  public void name(String host, Reach reach) {
+    names.put(host, reach);
+  }
+
+  /** Has all calls to the CA fail; empty to end that. */
+  public void fail(Optional<Failure> why) {
+    failure = why;
+  }
+
+  /** Moves the windows of all present certificates to now, as before a CA revokes them. */
+  public void recall() {
+    certificates().forEach(chain -> earlyWindows.put(chain.getPem(), environment.now()));
+  }
+
+  /** When orders were asked for, also in vain. */
+  public List<Instant> orders() {
+    return List.copyOf(orders);
+  }
+
+  public List<IssuedChain> certificates() {
+    return issued.values().stream().flatMap(Optional::stream).toList();
+  }
+
+  @Override
+  public DoorKeys newKeys(Instant now) {
+    return DoorKeys.newBuilder().setThumbprint("simulated").build();
+  }
+
+  @Override
+  public IssuedChain signLocally(DoorKeys keys, String host, Instant now) {
+    return chain(host, now, LOCAL_LIFETIME).build();
+  }
+
+  private static IssuedChain.Builder chain(String host, Instant now, Duration lifetime) {
+    return IssuedChain.newBuilder().setPem(host + " " + now).setNotBefore(WireTime.timestamp(now))
+        .setNotAfter(WireTime.timestamp(now.plus(lifetime)));
+  }
+
+  @Override
+  public CompletableFuture<Reach> reach(Account account, String host) {
+    return CompletableFuture.completedFuture(names.getOrDefault(host, Reach.DOOR));
+  }
+
+  @Override
+  public CompletableFuture<Order> order(Account account, HostCertificate stored) {
+    orders.add(environment.now());
+    String url = "order-" + orders.size();
+    return later(() -> new Order(url, "key", Duration.ZERO));
+  }
+
+  @Override
+  public CompletableFuture<Optional<IssuedChain>> finish(Account account, HostCertificate stored) {
+    return later(() -> issued.compute(stored.getOrderUrl(), (_, before) -> before == null ? Optional.empty()
+        : before.or(() -> Optional.of(chain(stored.getHost(), environment.now(), LIFETIME).setAcmeUrl(stored.getAcmeUrl())
+            .build()))));
+  }
+
+  @Override
+  public CompletableFuture<Optional<Window>> window(Account account, IssuedChain chain) {
+    return later(() -> {
+      Instant start = earlyWindows.getOrDefault(chain.getPem(), WireTime.instant(chain.getNotAfter())
+          .minus(LIFETIME.dividedBy(3)));
+      return Optional.of(new Window(start, start.plus(Duration.ofDays(1)), Optional.empty()));
+    });
+  }
+
+  private <T> CompletableFuture<T> later(Supplier<T> answer) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    loop = loop.or(() -> Optional.of(environment.newLoop("acme")));
+    loop.orElseThrow().schedule(LATENCY,
+        () -> failure.ifPresentOrElse(result::completeExceptionally, () -> result.complete(answer.get())));
+    return result;
+  }
+}

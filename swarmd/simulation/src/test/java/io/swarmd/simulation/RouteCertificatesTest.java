@@ -1,0 +1,210 @@
+package io.swarmd.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.api.Cluster;
+import io.swarmd.api.CreateNetworkRequest;
+import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.NetworkSpec;
+import io.swarmd.api.NodeDescription;
+import io.swarmd.api.RemoveServiceRequest;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.UpdateClusterRequest;
+import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.v1.HostCertificate;
+import io.swarmd.api.v1.RouteStatus;
+import io.swarmd.ca.route.HostAuthorities.Failure;
+import io.swarmd.ca.route.HostAuthorities.Reach;
+import io.swarmd.controlapi.ControlService;
+import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.node.NetworkLabels;
+import io.swarmd.model.route.Door;
+import io.swarmd.model.route.DoorSecrets;
+import io.swarmd.model.route.Route;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.simulation.cluster.CheckedCluster;
+import io.swarmd.simulation.cluster.SimulatedManager;
+import io.swarmd.simulation.cluster.SimulatedWorker;
+import io.swarmd.simulation.machine.TaskBehavior;
+import io.swarmd.simulation.network.Conditions;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.route.RouteHealth;
+import io.swarmd.store.route.RouteTable;
+import io.swarmd.store.simulated.LogFaults;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The certificate of a route, from a CA whose certificates last 45 days. */
+@Tag("longer")
+class RouteCertificatesTest {
+
+  private static final String HOST = "shop.example.com";
+  private static final Failure DOWN = new Failure("the CA is down", false, Optional.empty());
+
+  private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
+  private final CheckedCluster cluster = new CheckedCluster(environment, 1, LogFaults.NONE);
+  private final Answers answers = new Answers();
+
+  RouteCertificatesTest() {
+    cluster.network().conditions(Conditions.GOOD);
+    for (SimulatedWorker worker : cluster.workers()) {
+      worker.machine().behavior(TaskBehavior.CALM);
+      NodeDescription.Builder machine = worker.machine().describe().join().toBuilder();
+      machine.getEngineBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "simulated").putLabels(Door.HAPROXY_LABEL, "true")
+          .putLabels(NetworkLabels.CARRIES, NetworkLabels.OVERLAY);
+      worker.changeHardware(machine.build());
+    }
+    cluster.start();
+    pass(Duration.ofSeconds(10));
+    // Heartbeats are most of the events of a year.
+    Cluster settings = view().all(Table.CLUSTER).iterator().next();
+    UpdateClusterRequest.Builder calm = UpdateClusterRequest.newBuilder().setClusterId(settings.getId())
+        .setClusterVersion(settings.getMeta().getVersion()).setSpec(settings.getSpec());
+    calm.getSpecBuilder().getDispatcherBuilder().setHeartbeatPeriod(WireTime.span(Duration.ofMinutes(30)));
+    control().updateCluster(calm.build(), answers.then(_ -> { }));
+    NetworkSpec.Builder front = NetworkSpec.newBuilder();
+    front.getAnnotationsBuilder().setName("front");
+    control().createNetwork(CreateNetworkRequest.newBuilder().setSpec(front).build(), answers.then(_ -> { }));
+    pass(Duration.ofSeconds(1));
+  }
+
+  @Test
+  @Tag("routes-21")
+  void nameWithoutAnAddressIsOrderedSoonAfterItGetsOne() {
+    cluster.acme().name(HOST, Reach.NO_ADDRESS);
+    deploy();
+    pass(Duration.ofHours(5));
+    assertThat(cluster.acme().orders()).isEmpty();
+    assertThat(status().getProblem()).startsWith("no public certificate yet: " + HOST + " has no address");
+
+    cluster.acme().name(HOST, Reach.DOOR);
+    pass(Duration.ofMinutes(2));
+    assertThat(status().getProblem()).isEmpty();
+  }
+
+  @Test
+  @Tag("routes-22")
+  void nextLeaderFinishesTheSameOrder() {
+    deploy();
+    for (int step = 0; step < 1000 && stored().getOrderUrl().isEmpty(); step++) {
+      pass(Duration.ofMillis(100));
+    }
+    assertThat(stored().getOrderUrl()).isNotEmpty();
+    for (int change = 0; change < 4; change++) {
+      electAnother(Duration.ofMillis(400));
+    }
+    pass(Duration.ofMinutes(5));
+
+    assertThat(cluster.acme().orders()).hasSize(1);
+    assertThat(cluster.acme().certificates()).containsExactly(stored().getIssued());
+  }
+
+  @Test
+  @Tag("routes-23")
+  void triesKeepTheirTimesUnderANewLeader() {
+    cluster.acme().fail(Optional.of(DOWN));
+    deploy();
+    for (int change = 0; change < 12; change++) {
+      electAnother(Duration.ofMinutes(10));
+    }
+    assertThat(cluster.acme().orders()).extracting(at -> Duration.between(cluster.acme().orders().getFirst(), at).toMinutes())
+        .containsExactly(0L, 1L, 11L, 111L);
+
+    Instant limit = environment.now().plus(Duration.ofDays(4));
+    cluster.acme().fail(Optional.of(new Failure("too many orders", false, Optional.of(limit))));
+    pass(Duration.ofDays(1));
+    cluster.acme().fail(Optional.empty());
+    electAnother(Duration.ofDays(4));
+    assertThat(cluster.acme().orders()).hasSize(6).last().matches(at -> !at.isBefore(limit));
+    assertThat(status().getProblem()).isEmpty();
+  }
+
+  @Test
+  @Tag("routes-24")
+  void noCertificateRunsOutInAYear() {
+    deploy();
+    pass(Duration.ofMinutes(2));
+    Random random = new Random(1);
+    for (int day = 0; day < 365; day++) {
+      cluster.acme().fail(Optional.of(DOWN).filter(_ -> random.nextInt(3) == 0));
+      if (day % 100 == 50) {
+        String before = stored().getIssued().getPem();
+        cluster.acme().fail(Optional.empty());
+        cluster.acme().recall();
+        pass(Duration.ofDays(2));
+        assertThat(stored().getIssued().getPem()).isNotEqualTo(before);
+      } else if (random.nextInt(20) == 0) {
+        electAnother(Duration.ofMinutes(1));
+      }
+      assertThat(WireTime.instant(stored().getIssued().getNotAfter())).isAfter(environment.now().plus(Duration.ofDays(5)));
+      assertThat(stored().getIssued().getAcmeUrl()).isNotEmpty();
+      pass(Duration.ofDays(1));
+    }
+    assertThat(cluster.acme().certificates()).hasSizeBetween(12, 16);
+  }
+
+  @Test
+  void certificateOutlivesItsRouteByThirtyDaysAndTheDoorsDoNot() {
+    assertThat(RouteTable.door(view())).isEmpty();
+    for (int days : new int[] {1, 31}) {
+      deploy();
+      pass(Duration.ofMinutes(2));
+      view().byName(Table.SERVICE, "shop").forEach(shop ->
+          control().removeService(RemoveServiceRequest.newBuilder().setServiceId(shop.getId()).build(), answers.then(_ -> { })));
+      pass(Duration.ofDays(days));
+      assertThat(RouteTable.door(view())).isEmpty();
+      assertThat(stored().hasIssued()).isEqualTo(days == 1);
+    }
+    assertThat(cluster.acme().orders()).hasSize(1);
+  }
+
+  /** Simulated managers run no tasks, so the door may run anywhere. */
+  private void deploy() {
+    ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+    spec.getAnnotationsBuilder().setName("shop").putLabels(Route.LABEL, HOST);
+    spec.getReplicatedBuilder().setReplicas(1);
+    spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/shop:1");
+    spec.getTaskBuilder().addNetworksBuilder().setTarget(view().byName(Table.NETWORK, "front").iterator().next().getId());
+    control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), answers.then(_ -> { }));
+    pass(Duration.ofSeconds(1));
+    RouteTable.door(view()).ifPresent(door -> {
+      ServiceSpec.Builder anywhere = door.getSpec().toBuilder();
+      anywhere.getTaskBuilder().getPlacementBuilder().clearConstraints();
+      control().updateService(UpdateServiceRequest.newBuilder().setServiceId(door.getId())
+          .setServiceVersion(door.getMeta().getVersion()).setSpec(anywhere).build(), answers.then(_ -> { }));
+    });
+    pass(Duration.ofMillis(100));
+  }
+
+  private void electAnother(Duration then) {
+    cluster.group().elect((cluster.leader().orElseThrow().member() + 1) % cluster.managers().size());
+    pass(then);
+  }
+
+  private void pass(Duration span) {
+    environment.runFor(span);
+    cluster.violations().throwIfAny();
+  }
+
+  private HostCertificate stored() {
+    return DoorSecrets.certificate(view().get(Table.SECRET, DoorSecrets.idOf(HOST)));
+  }
+
+  private RouteStatus status() {
+    return new RouteHealth(view(), environment.now()).routes().getFirst();
+  }
+
+  private ControlService control() {
+    return cluster.leader().flatMap(SimulatedManager::control).orElseThrow();
+  }
+
+  private StoreView view() {
+    return cluster.leader().flatMap(SimulatedManager::store).orElseThrow().view();
+  }
+}

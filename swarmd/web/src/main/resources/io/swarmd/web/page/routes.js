@@ -1,0 +1,74 @@
+// Routes: whether each works, its certificate, and what the doors count.
+
+import {ask} from './connection.js';
+import {cells, list, make, show, table, write} from './dom.js';
+import {facts} from './facts.js';
+import {moment} from './words.js';
+
+const COLUMNS = ['Route', 'Service', 'Tasks', 'Certificate', 'Requests', 'Errors', 'Response time', 'Status'];
+/** Doors report every ten seconds. */
+const AGAIN_MILLIS = 5_000;
+
+let known = [];
+let trouble = '';
+let asked = 0;
+let isAsking = false;
+
+/** Asks again if the last answer is old. Without routes it asks only while their page is open. */
+export function followRoutes(isShown, changed) {
+  const hasRoutes = facts.services.some(service => service.routed);
+  if (!hasRoutes && !isShown) {
+    known = [];
+  } else if (!isAsking && !document.hidden && Date.now() - asked >= AGAIN_MILLIS) {
+    isAsking = true;
+    ask('api/routes').then(answer => {
+      known = answer.routes;
+      trouble = '';
+    }, refused => {
+      trouble = refused.message;
+    }).finally(() => {
+      isAsking = false;
+      asked = Date.now();
+      changed();
+      setTimeout(changed, AGAIN_MILLIS);
+    });
+  }
+}
+
+function status(route) {
+  return route.problem ? route.problem + (route.nextTry ? `; next try at ${moment(route.nextTry)}` : '') : 'works';
+}
+
+/** A service without tasks is listed by itself. */
+export function routeTroubles() {
+  return known.filter(route => route.problem && !route.problem.startsWith('no task runs')).map(route =>
+    ({id: `${route.name} ${route.service}`, href: '#/routes', what: route.target ? route.name : route.serviceName, text: status(route)}));
+}
+
+function perSecond(rate) {
+  return rate === undefined ? '' : `${rate.toFixed(1)}/s`;
+}
+
+export function routes() {
+  const {element, body} = table(...COLUMNS);
+  const note = make('p', {class: 'nothing', role: 'status'});
+  return {
+    title: 'Routes',
+    element: make('article', {}, make('h1', {}, 'Routes'), element, note),
+    update(search) {
+      const shown = known.filter(route => [route.name, route.serviceName].some(text => text.toLowerCase().includes(search)));
+      list(body, shown, route => `${route.name} ${route.service}`, route => {
+        const row = make('tr');
+        row.service = make('a', {href: `#/service/${route.service}`}, route.serviceName);
+        return row;
+      }, (row, route) => cells(row, COLUMNS, [route.name, row.service,
+        route.target.startsWith('port') ? `${route.tasks} on ${route.target}` : route.target,
+        route.expires ? `${route.issuer}, until ${new Date(route.expires * 1000).toISOString().slice(0, 10)}` : 'none',
+        perSecond(route.requests), perSecond(route.errors), route.requests ? `${route.millis} ms` : '', status(route)]));
+      show(element, shown.length > 0);
+      write(note, trouble ? `The routes cannot be read: ${trouble}.`
+        : shown.length > 0 || !asked ? '' : 'There is no such route. A service gets one by the label swarmd.route.');
+      show(note, note.textContent !== '');
+    },
+  };
+}

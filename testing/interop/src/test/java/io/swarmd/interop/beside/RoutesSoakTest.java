@@ -1,0 +1,267 @@
+package io.swarmd.interop.beside;
+
+import static io.swarmd.interop.beside.RoutedSwarm.PROCESS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.Grpc;
+import io.grpc.InsecureServerCredentials;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
+import io.swarmd.api.Task;
+import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.interop.Swarm;
+import io.swarmd.interop.beside.RoutedSwarm.Client;
+import io.swarmd.testtools.Needs;
+import io.swarmd.testtools.Tools;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Routes to processes while tasks, doors, daemons and machines come and go. Each test has names of its own. */
+@Tag("soak")
+@Timeout(600)
+@Needs({Tools.ROOT, "dockerd", "haproxy", "pebble", "curl", "openssl"})
+@Execution(ExecutionMode.SAME_THREAD)
+class RoutesSoakTest {
+
+  private static final String DOOR = "swarmd-door";
+  private static RoutedSwarm swarm;
+
+  @BeforeAll
+  static void start() throws IOException {
+    swarm = new RoutedSwarm(3);
+    swarm.startAuthority();
+    swarm.create("calm", "calm.test", PROCESS);
+    swarm.awaitAnswer("https://calm.test", "version=1");
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    swarm.close();
+  }
+
+  private static Task door() {
+    return swarm.swarm().awaitRunning(DOOR, 1).getFirst();
+  }
+
+  private static long pid(Task task) {
+    return task.getStatus().getContainer().getPid();
+  }
+
+  /** A gRPC server whose one call returns each message at once. */
+  static final class Echo implements MethodDescriptor.Marshaller<InputStream> {
+
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+      MethodDescriptor<InputStream, InputStream> call = MethodDescriptor.newBuilder(new Echo(), new Echo())
+          .setFullMethodName("Echo/Each").setType(MethodDescriptor.MethodType.BIDI_STREAMING).build();
+      Grpc.newServerBuilderForPort(80, InsecureServerCredentials.create()).addService(ServerServiceDefinition.builder("Echo")
+          .addMethod(call, ServerCalls.asyncBidiStreamingCall(answers -> answers)).build()).build().start().awaitTermination();
+    }
+
+    @Override
+    public InputStream stream(InputStream message) {
+      return message;
+    }
+
+    @Override
+    public InputStream parse(InputStream message) {
+      try {
+        return new ByteArrayInputStream(message.readAllBytes());
+      } catch (IOException broken) {
+        throw new IllegalStateException(broken);
+      }
+    }
+  }
+
+  @Test
+  @Tag("routes-6")
+  void streamsAndLargeUploadsPass() throws IOException {
+    swarm.docker("service create -d --no-resolve-image --name grpc --network front " + PROCESS, "--label",
+        "swarmd.route=grpc.test h2c", "host", Path.of(System.getProperty("java.home"), "bin/java").toString(), "-cp",
+        System.getProperty("java.class.path"), Echo.class.getName());
+    assertThat(swarm.get("https://calm.test/events", "-m", "2", "-N")).contains("data: first");
+    assertThat(swarm.client.run("sh", "-c", "truncate -s 1G $0; curl -sk -T $0 https://calm.test/up", swarm.file("large")
+        .toString())
+        .text()).endsWith("length=" + (1 << 30));
+    assertThat(swarm.node(1).machine().run("awk", "/VmHWM/ { print $2 }", "/proc/" + pid(door()) + "/status").orFail())
+        .satisfies(kibibytes -> assertThat(Integer.parseInt(kibibytes)).isLessThan(100 << 10));
+
+    Path calls = Files.writeString(swarm.file("calls"), "\0\0\0\0\3one\0\0\0\0\3two", StandardCharsets.US_ASCII);
+    await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(swarm.get("https://grpc.test/Echo/Each", "-i", "-o", "-", "-H",
+        "Content-Type: application/grpc", "-H", "TE: trailers", "--data-binary", "@" + calls))
+        .contains("one", "two", "grpc-status: 0"));
+    swarm.swarm().remove("grpc");
+  }
+
+  @Test
+  @Tag("routes-8")
+  @Tag("routes-9")
+  void requestsWaitForATaskButNotForEver() throws IOException {
+    swarm.create("late", "late.test", PROCESS + " -e LATE=2");
+    try (Client load = swarm.load("late.test")) {
+      swarm.update("late", "--env-add V=2");
+      load.awaitVersion("2");
+      assertThat(load.lost()).isEmpty();
+    }
+    swarm.docker("service scale -d late=0");
+    swarm.awaitAnswer("https://late.test", "status=503");
+    assertThat(swarm.ctl("route ls")).contains("late.test: no task runs");
+  }
+
+  @Test
+  @Tag("routes-10")
+  void promotionAndRollbackMoveOpenConnections() throws IOException {
+    swarm.create("green", "green.test", PROCESS + " --label swarmd.update=blue-green");
+    try (Client load = swarm.load("green.test")) {
+      swarm.docker("service update -d --no-resolve-image --env-add V=2 green");
+      swarm.swarm().awaitRunning("green", 2);
+      assertThat(swarm.get("https://green.test")).startsWith("version=1");
+      await().atMost(Swarm.PATIENCE).ignoreExceptions().until(() -> swarm.ctl("service promote green") != null);
+      load.awaitVersion("2");
+      swarm.docker("service rollback -d green");
+      load.awaitVersion("1");
+      assertThat(load.lost()).isEmpty();
+    }
+  }
+
+  @Test
+  @Tag("routes-11")
+  void lostMachineCostsOnlyItsOpenRequests() throws IOException {
+    swarm.create("pair", "pair.test", "--replicas 2 --replicas-max-per-node 1 --constraint node.hostname!=m2");
+    swarm.swarm().awaitRunning("pair", 2);
+    try (Client load = swarm.load("pair.test")) {
+      swarm.machines.lan().unplug(swarm.node(3).machine());
+      await().atMost(Swarm.PATIENCE).until(() -> swarm.swarm().ready("m3").isEmpty());
+      load.awaitVersion("1");
+      assertThat(swarm.get("https://pair.test")).startsWith("version=1");
+      assertThat(load.lost()).hasSizeLessThanOrEqualTo(4);
+    } finally {
+      swarm.machines.lan().plug(swarm.node(3).machine());
+      swarm.machines.awaitReady();
+      swarm.awaitAnswer("https://calm.test", "version=1");
+    }
+  }
+
+  @Test
+  @Tag("routes-12")
+  @Tag("routes-13")
+  void doorGoesOnWithoutItsDaemonAndWithoutALeader() throws IOException {
+    Task before = door();
+    try (Client load = swarm.load("calm.test"); Client talk = swarm.start(swarm.client, "talk", "calm.test")) {
+      talk.awaitEcho();
+      swarm.node(1).kill();
+      swarm.node(3).stop();
+      swarm.load("calm.test").close();
+      swarm.node(3).start();
+      swarm.node(1).start();
+      swarm.machines.awaitReady();
+      swarm.create("after", "after.test", PROCESS);
+      swarm.awaitAnswer("https://after.test", "version=1");
+      talk.awaitEcho();
+      assertThat(load.lost()).isEmpty();
+    }
+    assertThat(pid(door())).isEqualTo(pid(before));
+  }
+
+  @Test
+  @Tag("routes-14")
+  void newDoorGetsConnectionsOnceItIsFilled() throws IOException {
+    try (Client load = swarm.load("calm.test")) {
+      swarm.update(DOOR, "--force");
+      swarm.load("calm.test").close();
+      assertThat(load.lost()).isEmpty();
+    }
+    try (Client load = swarm.load("calm.test")) {
+      swarm.node(1).machine().run("kill", "-9", Long.toString(pid(door()))).orFail();
+      await().atMost(Swarm.PATIENCE).until(() -> !load.lost().isEmpty());
+      load.awaitVersion("1");
+      assertThat(load.lost()).noneMatch(line -> line.matches(".*(lost \\d|UNRECOGNIZED).*"));
+    }
+  }
+
+  @Test
+  @Tag("routes-15")
+  @Tag("routes-16")
+  @Tag("routes-17")
+  @Tag("routes-30")
+  void stackComesAndGoesBesideOthers() throws IOException {
+    try (Client load = swarm.load("calm.test"); Client talk = swarm.start(swarm.client, "talk", "calm.test")) {
+      for (int round = 0; round < 2; round++) {
+        swarm.docker("network create -d overlay --subnet 10.77.0.0/24 other");
+        swarm.create("other", "other.example.com", PROCESS + " --network other");
+        await().atMost(Swarm.PATIENCE).until(() ->
+            swarm.curl("--cacert", swarm.file("root").toString(), "https://other.example.com").text().startsWith("version=1"));
+        assertThat(passesTheDoor()).isFalse();
+        swarm.swarm().remove("other");
+        swarm.docker("network rm other");
+      }
+      talk.awaitEcho();
+      assertThat(load.lost()).isEmpty();
+    }
+    assertThat(Files.readAllLines(swarm.file("pebble.log")))
+        .filteredOn(line -> line.contains("validate w/ HTTP: http://other.example.com")).hasSizeBetween(1, 3);
+    try (Stream<Path> files = Stream.concat(Files.walk(swarm.node(3).state().resolve("worker")),
+        Stream.of(swarm.node(1).log()))) {
+      assertThat(files.filter(Files::isRegularFile))
+          .noneSatisfy(file -> assertThat(file).content(StandardCharsets.ISO_8859_1).contains("PRIVATE KEY"));
+    }
+  }
+
+  /** Gives two tasks routes to each other by the door, and calls one from the other. */
+  private static boolean passesTheDoor() {
+    Task other = swarm.swarm().running("other").getFirst();
+    Task calm = swarm.swarm().running("calm").getFirst();
+    for (Task[] pair : new Task[][] {{other, calm}, {calm, other}}) {
+      swarm.node(3).machine().run("nsenter", "-t", "" + pid(pair[0]), "-n", "ip", "route", "replace", address(pair[1], pair[1]),
+          "via", address(door(), pair[0])).orFail();
+    }
+    return swarm.node(3).machine().run("nsenter", "-t", "" + pid(other), "-n", "curl", "-m", "2", address(calm, calm))
+        .succeeded();
+  }
+
+  private static String address(Task task, Task inNetworkOf) {
+    return task.getNetworksList().stream().filter(its -> its.getNetwork().getId()
+        .equals(inNetworkOf.getNetworks(0).getNetwork().getId()))
+        .findFirst().orElseThrow().getAddresses(0).replaceFirst("/.*", "");
+  }
+
+  @Test
+  @Tag("routes-26")
+  void wildcardIsProvenByTheHook() {
+    swarm.create("wild", "*.wild.example.com", PROCESS);
+    await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(swarm.ctl("route ls")).contains("--acme-dns-hook URL"));
+    try (Client _ = swarm.start(swarm.node(1).machine(), "hook", swarm.machines.ipv4(swarm.client) + ":8055")) {
+      swarm.ctl("cluster update default --acme-dns-hook http://127.0.0.1:8056");
+      await().atMost(Swarm.PATIENCE).untilAsserted(() -> {
+        swarm.ctl("route retry *.wild.example.com");
+        assertThat(swarm.curl("--cacert", swarm.file("root").toString(), "https://a.wild.example.com").text())
+            .as(swarm.ctl("route ls")).startsWith("version=1");
+      });
+    }
+  }
+
+  @Test
+  void canaryIsRolledBackByTheDoorsCounts() throws IOException {
+    swarm.create("bird", "bird.test", PROCESS + " --replicas 2 --label swarmd.canary=1 --label swarmd.canary.errors=route");
+    swarm.swarm().awaitRunning("bird", 2);
+    try (Client _ = swarm.load("bird.test")) {
+      swarm.docker("service update -d --no-resolve-image --env-add V=bad bird");
+      await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(swarm.swarm().service("bird").orElseThrow().getUpdateStatus()
+          .getState()).isIn(UpdateState.ROLLBACK_STARTED, UpdateState.ROLLBACK_COMPLETED));
+      assertThat(swarm.ctl("route ls --format wide")).containsPattern("bird.test .* [1-9]\\d*\\.\\d/s");
+    }
+  }
+}
