@@ -57,7 +57,7 @@ final class DoorFeeder {
   private String lastFailure = "";
 
   /** @param problem empty if there is none */
-  private record Served(String backend, String problem) {}
+  private record Served(String backend, int port, String problem) {}
 
   DoorFeeder(Task task, NodeNetworks networks, Path directory) {
     this.task = task;
@@ -158,7 +158,7 @@ final class DoorFeeder {
     Map<String, Served> all = new HashMap<>();
     door.backends().forEach((name, backend) -> {
       DoorRoute route = known.door().routes().get(name);
-      all.put(name, new Served(backend, route.getNetworkIdsList().stream().limit(1)
+      all.put(name, new Served(backend, route.getPort(), route.getNetworkIdsList().stream().limit(1)
           .map(id -> networkProblems.getOrDefault(id, ""))
           .filter(problem -> !problem.isEmpty()).findFirst().map("a door cannot join the service's network: "::concat)
           .or(() -> Optional.ofNullable(refused.get(name.split("/", 2)[0])).map("a door refuses the certificate; "::concat))
@@ -172,9 +172,10 @@ final class DoorFeeder {
     DoorCounters.Builder counters = DoorCounters.newBuilder();
     try {
       for (Map.Entry<String, Served> route : served.entrySet()) {
-        for (Map<String, String> row : socket.table("show stat " + route.getValue().backend() + " 6 -1", ",")) {
-          add(route.getKey(), route.getValue(), row, counters);
-        }
+        List<Map<String, String>> rows = socket.table("show stat " + route.getValue().backend() + " 6 -1", ",");
+        String problem = route.getValue().problem().isEmpty() ? closedPort(rows, route.getValue().port())
+            : route.getValue().problem();
+        rows.forEach(row -> add(route.getKey(), problem, row, counters));
       }
       return closed || !filled.isDone() ? Optional.empty() : Optional.of(counters.build());
     } catch (IOException silent) {
@@ -182,12 +183,26 @@ final class DoorFeeder {
     }
   }
 
-  private static void add(String name, Served route, Map<String, String> row, DoorCounters.Builder counters) {
-    List<Long> answers = IntStream.rangeClosed(1, CLASSES).mapToObj(digit -> number(row, "hrsp_" + digit + "xx")).toList();
+  /** A wrong port shows only when a request comes. Empty if a task has answered, or none was asked. */
+  private static String closedPort(List<Map<String, String>> rows, int port) {
+    List<Map<String, String>> tasks =
+        rows.stream().filter(row -> !Set.of("BACKEND", Haproxy.WAITING_SERVER).contains(row.get("svname"))).toList();
+    return tasks.stream().flatMap(row -> answers(row).stream()).allMatch(count -> count == 0)
+        && tasks.stream().anyMatch(row -> number(row, "econ") + number(row, "wredis") + number(row, "wretr") > 0)
+        ? "no task takes connections on port " + port + ": write the right one as HOST:PORT, and let the program listen on "
+            + "0.0.0.0" : "";
+  }
+
+  private static List<Long> answers(Map<String, String> row) {
+    return IntStream.rangeClosed(1, CLASSES).mapToObj(digit -> number(row, "hrsp_" + digit + "xx")).toList();
+  }
+
+  private static void add(String name, String problem, Map<String, String> row, DoorCounters.Builder counters) {
+    List<Long> answers = answers(row);
     String server = row.get("svname");
     if (server.equals("BACKEND")) {
       counters.addRoutes(RouteCounters.newBuilder().setName(name).addAllAnswers(answers)
-          .setResponseMillis((int) number(row, "rtime")).setProblem(route.problem()));
+          .setResponseMillis((int) number(row, "rtime")).setProblem(problem));
     } else if (!server.equals(Haproxy.WAITING_SERVER)) {
       // A task that breaks off or takes no connection has given no status, and has failed all the same.
       long broken = number(row, "eresp") + number(row, "econ") + number(row, "wredis");

@@ -17,6 +17,8 @@ import io.swarmd.gossip.wire.Malformed;
 import io.swarmd.images.HttpMessages;
 import io.swarmd.model.access.PolicyRules;
 import io.swarmd.model.expansion.TaskTemplates;
+import io.swarmd.model.route.Route;
+import io.swarmd.model.route.TraefikLabels;
 import io.swarmd.model.schedule.Cron;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.InvalidScheduleException;
@@ -46,6 +48,7 @@ public enum Target {
   CRON(InvalidScheduleException.class, input -> Cron.parse(text(input), ZoneOffset.UTC)
       .latest(Instant.parse("2026-03-01T00:00:00Z"), Instant.parse("2026-11-01T00:00:00Z"), Instant.EPOCH)),
   LABELS(StatusRuntimeException.class, Target::labels),
+  TRAEFIK(IllegalArgumentException.class, input -> TraefikLabels.routes(annotations(input))),
   POLICY(CommandException.class, input -> PolicyRules.faults(
       (AccessPolicy) hidden("io.swarmd.swarmctl.access.PolicyFile", "read", input, "policy.yml"))),
   TAR(IOException.class, input ->
@@ -114,15 +117,21 @@ public enum Target {
     return TaskTemplates.expand(task.build(), NodeDescription.getDefaultInstance());
   }
 
-  /** Each line is a label. Loops read the labels of other programs without a check before. */
-  private static Object labels(byte[] input) throws Exception {
-    ServiceSpec.Builder builder = ServiceSpec.newBuilder();
-    Annotations.Builder labels = builder.getAnnotationsBuilder().setName("web");
+  /** Each line is a label. */
+  private static Annotations annotations(byte[] input) {
+    Annotations.Builder labels = Annotations.newBuilder().setName("web");
     text(input).lines().map(line -> line.split("=", 2)).forEach(pair -> labels.putLabels(pair[0], pair[pair.length - 1]));
+    return labels.build();
+  }
+
+  /** Loops read the labels of other programs without a check before. */
+  private static Object labels(byte[] input) throws Exception {
+    ServiceSpec.Builder builder = ServiceSpec.newBuilder().setAnnotations(annotations(input));
     builder.getReplicatedBuilder().setReplicas(1);
     builder.getTaskBuilder().getContainerBuilder().setImage("web");
     ServiceSpec spec = builder.build();
     return List.of(ExecJob.of(spec), ExecJob.warnings(spec), Schedule.of(spec.getAnnotations()),
+        Route.of(spec.getAnnotations()),
         String.valueOf(hidden("io.swarmd.controlapi.service.SpecRules", "check", true, spec)));
   }
 

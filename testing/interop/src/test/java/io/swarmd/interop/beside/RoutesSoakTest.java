@@ -254,6 +254,28 @@ class RoutesSoakTest {
   }
 
   @Test
+  void wrongPortIsNamedUntilItIsMended() {
+    swarm.create("deaf", "deaf.test:81", PROCESS);
+    await().atMost(Swarm.PATIENCE).untilAsserted(() -> {
+      swarm.get("https://deaf.test", "-m", "3");
+      assertThat(swarm.ctl("route ls")).contains("deaf.test: no task takes connections on port 81");
+    });
+    swarm.docker("service update -d --no-resolve-image --label-add swarmd.route=deaf.test deaf");
+    swarm.awaitAnswer("https://deaf.test.", "version=1");
+    await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(swarm.ctl("route ls")).doesNotContain("deaf.test: "));
+  }
+
+  @Test
+  void serviceGrowsByItsRequests() {
+    swarm.create("busy", "busy.test", PROCESS + " --label swarmd.scale.requests=1 --label swarmd.scale.max=3");
+    try (Client _ = swarm.load("busy.test")) {
+      await().atMost(Swarm.PATIENCE.multipliedBy(2)).until(() -> swarm.swarm().running("busy").size() == 3);
+      assertThat(swarm.ctl("service status busy")).contains("requests");
+    }
+    swarm.swarm().remove("busy");
+  }
+
+  @Test
   void canaryIsRolledBackByTheDoorsCounts() throws IOException {
     swarm.create("bird", "bird.test", PROCESS + " --replicas 2 --label swarmd.canary=1 --label swarmd.canary.errors=route");
     swarm.swarm().awaitRunning("bird", 2);

@@ -1,5 +1,5 @@
 """A web application that ends at once on SIGTERM, and its clients."""
-import http.client, http.server, json, os, signal, sys, threading, time
+import base64, hashlib, http.client, http.server, json, os, signal, sys, threading, time
 
 
 class Site(http.server.BaseHTTPRequestHandler):
@@ -21,7 +21,9 @@ class Site(http.server.BaseHTTPRequestHandler):
     do_POST = do_PUT = do_GET
 
     def stream(self):
-        self.wfile.write(b"HTTP/1.1 101 Switching\r\nUpgrade: websocket\r\nConnection: upgrade\r\n\r\n" if self.headers["Upgrade"]
+        key = self.headers.get("Sec-WebSocket-Key", "") + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
+        self.wfile.write(b"HTTP/1.1 101 Switching\r\nUpgrade: websocket\r\nConnection: upgrade\r\nSec-WebSocket-Accept: %s\r\n\r\n"
+            % base64.b64encode(hashlib.sha1(key.encode()).digest()) if self.headers["Upgrade"]
             else b"HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\ndata: first\n\n")
         for line in self.rfile:
             self.wfile.write(line)
