@@ -118,7 +118,7 @@ final class RoutedSwarm implements AutoCloseable {
   }
 
   void awaitAnswer(String url, String part) {
-    await(url).atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(get(url)).as(ctl("route ls")).contains(part));
+    await(url).atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(get(url)).contains(part));
   }
 
   /** Starts one of the application's clients. */

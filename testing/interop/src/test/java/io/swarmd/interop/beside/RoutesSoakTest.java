@@ -96,8 +96,8 @@ class RoutesSoakTest {
     assertThat(swarm.client.run("sh", "-c", "truncate -s 1G $0; curl -sk -T $0 https://calm.test/up", swarm.file("large")
         .toString())
         .text()).endsWith("length=" + (1 << 30));
-    assertThat(swarm.node(1).machine().run("awk", "/VmHWM/ { print $2 }", "/proc/" + pid(door()) + "/status").orFail())
-        .satisfies(kibibytes -> assertThat(Integer.parseInt(kibibytes)).isLessThan(100 << 10));
+    assertThat(swarm.node(1).machine().run("sh", "-c", "awk '/VmHWM/ { print $2 }' /proc/$(pgrep -nx haproxy)/status").orFail())
+        .satisfies(kibibytes -> assertThat(Integer.parseInt(kibibytes)).isBetween(10 << 10, 100 << 10));
 
     Path calls = Files.writeString(swarm.file("calls"), "\0\0\0\0\3one\0\0\0\0\3two", StandardCharsets.US_ASCII);
     await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(swarm.get("https://grpc.test/Echo/Each", "-i", "-o", "-", "-H",
