@@ -7,6 +7,7 @@ import io.swarmd.api.v1.RouteRates;
 import io.swarmd.api.v1.RouteStatus;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.rollout.RequestCounts.Counts;
+import io.swarmd.model.route.Door;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -107,9 +108,14 @@ public final class DoorTracker {
   public RouteStatus addTo(RouteStatus route) {
     RouteStatus.Builder status = route.toBuilder();
     double weightedMillis = 0;
-    for (Report door : current()) {
+    List<Report> reports = current();
+    // A door may have got its only request while the program started.
+    boolean answered = reports.stream()
+        .anyMatch(door -> door.routes().getOrDefault(route.getName(), RouteCounters.getDefaultInstance()).getAnswered());
+    for (Report door : reports) {
       RouteCounters counters = door.routes().get(route.getName());
-      if (counters != null && status.getProblem().isEmpty()) {
+      if (counters != null && status.getProblem().isEmpty()
+          && !(answered && counters.getProblem().startsWith(Door.CLOSED_PORT))) {
         status.setProblem(counters.getProblem());
       }
       if (counters != null && !door.intervals().isEmpty()) {

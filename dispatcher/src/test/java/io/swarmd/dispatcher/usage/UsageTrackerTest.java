@@ -7,10 +7,13 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.CountedRequests;
+import io.swarmd.api.v1.DoorCounters;
 import io.swarmd.api.v1.ListUsageRequest;
 import io.swarmd.api.v1.ListUsageResponse;
 import io.swarmd.api.v1.ReportUsageRequest;
 import io.swarmd.api.v1.ReportUsageResponse;
+import io.swarmd.api.v1.RouteCounters;
+import io.swarmd.api.v1.RouteStatus;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.UsageOf;
@@ -21,6 +24,7 @@ import io.swarmd.dispatcher.Samples;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.rollout.RequestCounts.Counts;
+import io.swarmd.model.route.Door;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.StoreFixture;
 import java.time.Duration;
@@ -212,5 +216,19 @@ class UsageTrackerTest {
     assertThat(list(ListUsageRequest.newBuilder().setNodeId("n1").setHistory(true)).getHistoryList()).isEqualTo(curve);
     environment.runFor(Duration.ofMinutes(16));
     assertThat(list(ListUsageRequest.newBuilder().setServiceId("web").setHistory(true)).getHistoryList()).isEmpty();
+  }
+
+  @Test
+  void aPortCountsAsClosedOnlyWhileNoDoorHasGotAnAnswer() {
+    RouteStatus route = RouteStatus.newBuilder().setName("shop.test").build();
+    RouteCounters.Builder counted = RouteCounters.newBuilder().setName("shop.test");
+    tracker.doors().take("door1",
+        DoorCounters.newBuilder().addRoutes(counted.clone().setProblem(Door.CLOSED_PORT + 80)).build(), 1);
+    tracker.doors().take("door2", DoorCounters.newBuilder().addRoutes(counted).build(), 1);
+    assertThat(tracker.doors().addTo(route).getProblem()).isEqualTo(Door.CLOSED_PORT + 80);
+
+    tracker.doors().take("door2", DoorCounters.newBuilder().addRoutes(counted.setAnswered(true)).build(), 2);
+
+    assertThat(tracker.doors().addTo(route).getProblem()).isEmpty();
   }
 }

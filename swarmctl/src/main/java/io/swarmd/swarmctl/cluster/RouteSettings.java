@@ -4,10 +4,11 @@ import com.google.protobuf.ByteString;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.UpdateDoorSettingsRequest;
 import io.swarmd.model.certificate.CertificateText;
+import io.swarmd.model.release.Need;
 import io.swarmd.model.text.PastedText;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
-import io.swarmd.swarmctl.route.RouteCommands;
+import io.swarmd.swarmctl.service.LeaderRelease;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -53,7 +54,7 @@ final class RouteSettings {
         return ByteString.copyFrom(certificates);
       }));
     }
-    var _ = RouteCommands.call(() -> in.routes()
+    var _ = LeaderRelease.call(in, Need.ROUTES, () -> in.routes()
         .updateDoorSettings(UpdateDoorSettingsRequest.newBuilder().setSettings(settings).addAllFields(fields)
             .build()));
   }

@@ -2,12 +2,13 @@ package io.swarmd.swarmctl.route;
 
 import com.google.protobuf.Timestamp;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.ListRoutesRequest;
 import io.swarmd.api.v1.ListRoutesResponse;
 import io.swarmd.api.v1.RetryCertificateRequest;
 import io.swarmd.api.v1.RouteStatus;
+import io.swarmd.model.release.Need;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.route.Door;
 import io.swarmd.model.route.DoorSecrets;
 import io.swarmd.model.route.HostNames;
@@ -20,15 +21,16 @@ import io.swarmd.swarmctl.command.Group;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Output;
 import io.swarmd.swarmctl.listing.Listing;
+import io.swarmd.swarmctl.service.LeaderRelease;
 import io.swarmd.swarmctl.text.Columns;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Supplier;
 
 /** The commands for routes. Routes themselves are labels of services. */
 public final class RouteCommands {
 
+  private static final Need NEED = new Need(Release.FOURTH, "a route");
   private static final int DATE_LENGTH = 10;
   private static final Listing<RouteStatus> ROUTES = Listing.<RouteStatus>of(2, RouteStatus::getName, Output::json)
       .column("Route", RouteStatus::getName)
@@ -59,18 +61,8 @@ public final class RouteCommands {
             ArgumentRule.none("settings command takes no arguments"), List.of(), RouteCommands::printSettings));
   }
 
-  /** Makes a call that managers of earlier releases do not know. */
-  public static <T> T call(Supplier<T> call) {
-    try {
-      return call.get();
-    } catch (StatusRuntimeException failed) {
-      throw failed.getStatus().getCode() == Status.Code.UNIMPLEMENTED
-          ? new CommandException("routes need a newer swarmd on all managers") : failed;
-    }
-  }
-
   private static ListRoutesResponse list(Invocation in) {
-    return call(() -> in.routes().listRoutes(ListRoutesRequest.getDefaultInstance()));
+    return LeaderRelease.call(in, NEED, () -> in.routes().listRoutes(ListRoutesRequest.getDefaultInstance()));
   }
 
   private static String moment(Timestamp time) {
@@ -100,7 +92,8 @@ public final class RouteCommands {
     } catch (IllegalArgumentException wrong) {
       throw new CommandException(wrong.getMessage());
     }
-    var _ = call(() -> in.routes().retryCertificate(RetryCertificateRequest.newBuilder().setHost(host).build()));
+    var _ = LeaderRelease.call(in, NEED, () ->
+        in.routes().retryCertificate(RetryCertificateRequest.newBuilder().setHost(host).build()));
     in.out().println(host);
   }
 

@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl.service;
 
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.Node;
@@ -13,6 +14,7 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Rejects what a leader of an older release would accept and ignore. Current managers check this too, but the manager that is
@@ -45,6 +47,16 @@ public final class LeaderRelease {
     refusal(need, managers(in)).ifPresent(why -> {
       throw new CommandException(why);
     });
+  }
+
+  /** Makes a call that managers of earlier releases do not know. If it fails for that reason, the error names them. */
+  public static <T> T call(Invocation in, Need need, Supplier<T> call) {
+    try {
+      return call.get();
+    } catch (StatusRuntimeException failed) {
+      throw failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED ? failed
+          : new CommandException(need.refusal(managers(in)).orElse(need.what() + " needs a newer swarmd on all managers"));
+    }
   }
 
   private static Optional<String> refusal(Need need, List<Node> managers) {

@@ -5,6 +5,7 @@ import io.swarmd.api.v1.CountedRequests;
 import io.swarmd.api.v1.DoorCounters;
 import io.swarmd.api.v1.DoorRoute;
 import io.swarmd.api.v1.RouteCounters;
+import io.swarmd.model.route.Door;
 import io.swarmd.network.NodeNetworks;
 import io.swarmd.network.state.ClusterNetworks;
 import java.io.IOException;
@@ -173,9 +174,13 @@ final class DoorFeeder {
     try {
       for (Map.Entry<String, Served> route : served.entrySet()) {
         List<Map<String, String>> rows = socket.table("show stat " + route.getValue().backend() + " 6 -1", ",");
-        String problem = route.getValue().problem().isEmpty() ? closedPort(rows, route.getValue().port())
-            : route.getValue().problem();
-        rows.forEach(row -> add(route.getKey(), problem, row, counters));
+        List<Map<String, String>> tasks =
+            rows.stream().filter(row -> !Set.of("BACKEND", Haproxy.WAITING_SERVER).contains(row.get("svname"))).toList();
+        boolean answered = tasks.stream().flatMap(row -> answers(row).stream()).anyMatch(count -> count > 0);
+        String problem = answered || !route.getValue().problem().isEmpty() ? route.getValue().problem()
+            : closedPort(tasks, route.getValue().port());
+        RouteCounters state = RouteCounters.newBuilder().setName(route.getKey()).setProblem(problem).setAnswered(answered).build();
+        rows.forEach(row -> add(state, row, counters));
       }
       return closed || !filled.isDone() ? Optional.empty() : Optional.of(counters.build());
     } catch (IOException silent) {
@@ -183,26 +188,21 @@ final class DoorFeeder {
     }
   }
 
-  /** A wrong port shows only when a request comes. Empty if a task has answered, or none was asked. */
-  private static String closedPort(List<Map<String, String>> rows, int port) {
-    List<Map<String, String>> tasks =
-        rows.stream().filter(row -> !Set.of("BACKEND", Haproxy.WAITING_SERVER).contains(row.get("svname"))).toList();
-    return tasks.stream().flatMap(row -> answers(row).stream()).allMatch(count -> count == 0)
-        && tasks.stream().anyMatch(row -> number(row, "econ") + number(row, "wredis") + number(row, "wretr") > 0)
-        ? "no task takes connections on port " + port + ": write the right one as HOST:PORT, and let the program listen on "
-            + "0.0.0.0" : "";
+  /** A wrong port shows only when a request comes. Empty if no task has refused a connection. */
+  private static String closedPort(List<Map<String, String>> tasks, int port) {
+    return tasks.stream().anyMatch(row -> number(row, "econ") + number(row, "wredis") + number(row, "wretr") > 0)
+        ? Door.CLOSED_PORT + port + ": write the right one as HOST:PORT, and let the program listen on 0.0.0.0" : "";
   }
 
   private static List<Long> answers(Map<String, String> row) {
     return IntStream.rangeClosed(1, CLASSES).mapToObj(digit -> number(row, "hrsp_" + digit + "xx")).toList();
   }
 
-  private static void add(String name, String problem, Map<String, String> row, DoorCounters.Builder counters) {
+  private static void add(RouteCounters route, Map<String, String> row, DoorCounters.Builder counters) {
     List<Long> answers = answers(row);
     String server = row.get("svname");
     if (server.equals("BACKEND")) {
-      counters.addRoutes(RouteCounters.newBuilder().setName(name).addAllAnswers(answers)
-          .setResponseMillis((int) number(row, "rtime")).setProblem(problem));
+      counters.addRoutes(route.toBuilder().addAllAnswers(answers).setResponseMillis((int) number(row, "rtime")));
     } else if (!server.equals(Haproxy.WAITING_SERVER)) {
       // A task that breaks off or takes no connection has given no status, and has failed all the same.
       long broken = number(row, "eresp") + number(row, "econ") + number(row, "wredis");

@@ -213,9 +213,8 @@ class RoutesSoakTest {
     }
     assertThat(Files.readAllLines(swarm.file("pebble.log")))
         .filteredOn(line -> line.contains("validate w/ HTTP: http://other.example.com")).hasSizeBetween(1, 3);
-    try (Stream<Path> files = Stream.concat(Files.walk(swarm.node(3).state().resolve("worker")),
-        Stream.of(swarm.node(1).log()))) {
-      assertThat(files.filter(Files::isRegularFile))
+    try (Stream<Path> files = Files.walk(swarm.node(3).state().resolve("worker"))) {
+      assertThat(Stream.concat(files.filter(Files::isRegularFile), Stream.of(swarm.node(1).log())))
           .noneSatisfy(file -> assertThat(file).content(StandardCharsets.ISO_8859_1).contains("PRIVATE KEY"));
     }
   }

@@ -62,7 +62,8 @@ class RoutesTest {
     }
     assertThat(swarm.get("http://" + SHOP + "/a?b", "-i")).contains("location: https://" + SHOP + "/a?b").endsWith("=308");
     assertThat(Files.readString(swarm.file("pebble.log"))).containsOnlyOnce("Issued certificate").doesNotContain(".test");
-    assertThat(swarm.ctl("route ls")).doesNotContain("problem");
+    // Until its next report, a door may know only of a connection that a starting task refused.
+    await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(swarm.ctl("route ls")).doesNotContain("problem"));
   }
 
   @Test
