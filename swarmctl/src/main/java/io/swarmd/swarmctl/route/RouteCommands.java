@@ -1,7 +1,6 @@
 package io.swarmd.swarmctl.route;
 
 import com.google.protobuf.Timestamp;
-import io.grpc.Status;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.ListRoutesRequest;
 import io.swarmd.api.v1.ListRoutesResponse;

@@ -335,7 +335,8 @@ class WebPageTest {
     assertThat(visitor.post("/api/services/s1/scaling", settings).statusCode()).isEqualTo(404);
     page.close();
     serve(true);
-    assertThat(visitor.post("/api/services/s1/scaling", "{\"most\":9}").body()).contains("is none of cpu, memory, requests, min, max");
+    assertThat(visitor.post("/api/services/s1/scaling", "{\"most\":9}").body())
+        .contains("is none of cpu, memory, requests, min, max");
     assertThat(visitor.post("/api/services/s1/scaling", "{}").statusCode()).as("no change, so no update").isEqualTo(200);
     assertThat(visitor.post("/api/services/s1/scaling", settings).statusCode()).isEqualTo(200);
     assertThat(manager.serviceUpdates()).singleElement().satisfies(update -> {

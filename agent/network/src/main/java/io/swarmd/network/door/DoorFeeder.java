@@ -179,7 +179,8 @@ final class DoorFeeder {
         boolean answered = tasks.stream().flatMap(row -> answers(row).stream()).anyMatch(count -> count > 0);
         String problem = answered || !route.getValue().problem().isEmpty() ? route.getValue().problem()
             : closedPort(tasks, route.getValue().port());
-        RouteCounters state = RouteCounters.newBuilder().setName(route.getKey()).setProblem(problem).setAnswered(answered).build();
+        RouteCounters state =
+            RouteCounters.newBuilder().setName(route.getKey()).setProblem(problem).setAnswered(answered).build();
         rows.forEach(row -> add(state, row, counters));
       }
       return closed || !filled.isDone() ? Optional.empty() : Optional.of(counters.build());
