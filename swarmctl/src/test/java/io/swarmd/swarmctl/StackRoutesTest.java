@@ -54,7 +54,7 @@ class StackRoutesTest {
       x-route: shop.test strpi     | is none of strip
       """)
   void wrongRouteCreatesNothing(String attributes, String message) throws IOException {
-    assertThat(line.run(deploy(attributes))).isNotZero();
+    assertThat(line.run(deploy(attributes))).isEqualTo(255);
 
     assertThat(line.err).contains("compose.yaml:1: services.web.x-route is wrong: ", message);
     assertThat(line.control.changes).isEmpty();
