@@ -13,6 +13,7 @@ import io.swarmd.loop.FailureCause;
 import io.swarmd.model.route.Door;
 import io.swarmd.model.route.DoorSecrets;
 import io.swarmd.model.route.HostNames;
+import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
@@ -172,7 +173,7 @@ public final class CertificateLoop extends Reconciler<String> {
       readTable(view);
       if (keys.isEmpty() && !wanted.isEmpty()) {
         write(TABLE, Unit.of(DoorSecrets.KEYS,
-            new Unit.Create<>(Table.SECRET, DoorSecrets.with(DoorSecrets.KEYS, authorities.newKeys(now), keys))));
+            new Unit.Create<>(Table.SECRET, InternalSecrets.with(DoorSecrets.KEYS, authorities.newKeys(now), keys))));
       }
     } else if (!wanted.contains(host)) {
       retire(host, view.get(Table.SECRET, DoorSecrets.idOf(host)), now);
@@ -221,7 +222,7 @@ public final class CertificateLoop extends Reconciler<String> {
   }
 
   private void store(String host, Optional<Secret> secret, HostCertificate content) {
-    Secret next = DoorSecrets.with(DoorSecrets.idOf(host), content, secret);
+    Secret next = InternalSecrets.with(DoorSecrets.idOf(host), content, secret);
     write(host, Unit.of(host, secret.isPresent() ? new Unit.Update<>(Table.SECRET, next)
         : new Unit.Create<>(Table.SECRET, next)));
   }

@@ -23,6 +23,7 @@ import io.swarmd.identity.certificate.LocalHostAuthority;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.route.DoorSecrets;
 import io.swarmd.model.route.Route;
+import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.store.route.RouteHealth;
 import io.swarmd.store.route.RouteTable;
 import java.time.Duration;
@@ -72,7 +73,7 @@ class RouteCallsTest {
   }
 
   private void settings(DoorSettings.Builder settings) {
-    control.store.commit(DoorSecrets.with(DoorSecrets.SETTINGS, settings.build(), Optional.empty()));
+    control.store.commit(InternalSecrets.with(DoorSecrets.SETTINGS, settings.build(), Optional.empty()));
   }
 
   private RouteTable table() {

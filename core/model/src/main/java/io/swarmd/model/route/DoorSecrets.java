@@ -1,16 +1,15 @@
 package io.swarmd.model.route;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.swarmd.api.Secret;
 import io.swarmd.api.v1.DoorKeys;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.HostCertificate;
+import io.swarmd.model.secret.InternalSecrets;
 import java.util.Optional;
 
 /**
- * What managers store for doors. It is kept in internal secrets, so that encryption, backups and redaction cover it, and no call
- * returns it (routes sheet, 4.1). Pure.
+ * What managers store for doors. It is kept in {@link InternalSecrets} (routes sheet, 4.1). Pure.
  */
 public final class DoorSecrets {
 
@@ -23,7 +22,6 @@ public final class DoorSecrets {
 
   private DoorSecrets() {}
 
-  /** Users cannot choose ids. */
   public static boolean is(Message object) {
     return object instanceof Secret secret && secret.getId().startsWith(PREFIX);
   }
@@ -37,35 +35,18 @@ public final class DoorSecrets {
   }
 
   public static DoorSettings settings(Optional<Secret> stored) {
-    return read(stored, DoorSettings.getDefaultInstance());
+    return InternalSecrets.read(stored, DoorSettings.getDefaultInstance());
   }
 
   public static DoorKeys keys(Optional<Secret> stored) {
-    return read(stored, DoorKeys.getDefaultInstance());
+    return InternalSecrets.read(stored, DoorKeys.getDefaultInstance());
   }
 
   public static HostCertificate certificate(Optional<Secret> stored) {
-    return read(stored, HostCertificate.getDefaultInstance());
+    return InternalSecrets.read(stored, HostCertificate.getDefaultInstance());
   }
 
   public static String acmeUrl(DoorSettings settings) {
     return settings.getAcmeUrl().isEmpty() ? LETS_ENCRYPT : settings.getAcmeUrl();
-  }
-
-  @SuppressWarnings("unchecked")
-  private static <T extends Message> T read(Optional<Secret> stored, T none) {
-    try {
-      return stored.isEmpty() ? none : (T) none.getParserForType().parseFrom(stored.get().getSpec().getData());
-    } catch (InvalidProtocolBufferException changedByAdmins) {
-      return none;
-    }
-  }
-
-  /** The secret to store, with the version of the one that it replaces. No user's secret can have a slash in its name. */
-  public static Secret with(String id, Message content, Optional<Secret> stored) {
-    Secret.Builder secret = stored.map(Secret::toBuilder).orElseGet(() -> Secret.newBuilder().setId(id).setInternal(true));
-    secret.getSpecBuilder().setData(content.toByteString()).getAnnotationsBuilder()
-        .setName(Door.NAME + "/" + id.substring(PREFIX.length()));
-    return secret.build();
   }
 }

@@ -8,6 +8,7 @@ import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.model.id.ObjectId;
 import io.swarmd.model.route.Door;
 import io.swarmd.model.route.DoorSecrets;
+import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.update.SpecChange;
 import io.swarmd.store.Change;
 import io.swarmd.store.Interest;
@@ -92,7 +93,7 @@ public final class DoorService extends Reconciler<String> {
     Placement placement = door.getSpec().getTask().getPlacement();
     if (!placement.equals(Door.spec(settings).getTask().getPlacement())) {
       Optional<Secret> stored = view.get(Table.SECRET, DoorSecrets.SETTINGS);
-      Secret kept = DoorSecrets.with(DoorSecrets.SETTINGS, settings.toBuilder().setPlacement(placement).build(), stored);
+      Secret kept = InternalSecrets.with(DoorSecrets.SETTINGS, settings.toBuilder().setPlacement(placement).build(), stored);
       writes.add(stored.isPresent() ? new Unit.Update<>(Table.SECRET, kept) : new Unit.Create<>(Table.SECRET, kept));
     }
     return writes;

@@ -23,6 +23,7 @@ import io.swarmd.model.address.Subnet;
 import io.swarmd.model.certificate.CertificateText;
 import io.swarmd.model.route.DoorSecrets;
 import io.swarmd.model.route.HostNames;
+import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.proto.CallingUser;
@@ -119,7 +120,7 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
     }
     if (stored.hasNextTry() || !stored.getError().isEmpty()) {
       all.update(Table.SECRET,
-          DoorSecrets.with(DoorSecrets.idOf(host), stored.toBuilder().setNextTry(WireTime.timestamp(now)).build(), secret));
+          InternalSecrets.with(DoorSecrets.idOf(host), stored.toBuilder().setNextTry(WireTime.timestamp(now)).build(), secret));
     }
     return RetryCertificateResponse.getDefaultInstance();
   }
@@ -133,7 +134,7 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
         Optional<Secret> stored = tx.get(Table.SECRET, DoorSecrets.SETTINGS);
         DoorSettings.Builder settings = DoorSecrets.settings(stored).toBuilder();
         fields.forEach(field -> settings.setField(field, asked.getField(field)));
-        Secret next = DoorSecrets.with(DoorSecrets.SETTINGS, settings.build(), stored);
+        Secret next = InternalSecrets.with(DoorSecrets.SETTINGS, settings.build(), stored);
         var _ = stored.isPresent() ? tx.update(Table.SECRET, next) : tx.create(Table.SECRET, next);
         if (!RouteTable.of(tx).served().isEmpty()) {
           RouteUse.checkPortsAreFree(tx, tx, settings.build());

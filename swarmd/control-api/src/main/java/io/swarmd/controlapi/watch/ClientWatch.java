@@ -22,7 +22,7 @@ import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.access.Rights;
-import io.swarmd.model.route.DoorSecrets;
+import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
@@ -197,7 +197,7 @@ final class ClientWatch implements Subscription.Watcher {
 
     /** A secret or config that a newer one replaced is gone for watchers, as it is for lists; its end is no event any more. */
     private static <T extends Message> Stream<Change<?>> shown(Change<T> change) {
-      if (AuditNote.isPart(change) || DoorSecrets.is(change.object())) {
+      if (AuditNote.isPart(change) || InternalSecrets.is(change.object())) {
         return Stream.empty();
       }
       if (!change.table().isFormer(change.object())) {
