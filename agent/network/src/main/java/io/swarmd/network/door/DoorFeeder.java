@@ -207,6 +207,10 @@ final class DoorFeeder {
     } else if (!server.equals(Haproxy.WAITING_SERVER)) {
       // A task that breaks off or takes no connection has given no status, and has failed all the same.
       long broken = number(row, "eresp") + number(row, "econ") + number(row, "wredis");
+      if (row.get("status").startsWith("DOWN") && answers.stream().allMatch(count -> count == 0)) {
+        // It gets no more requests that could fail, so each second counts as one.
+        broken += number(row, "downtime");
+      }
       String taskId = DoorPlan.Server.taskOf(server);
       CountedRequests others = counters.getTasksOrDefault(taskId, CountedRequests.getDefaultInstance());
       counters.putTasks(taskId, CountedRequests.newBuilder().setBad(others.getBad() + answers.getLast() + broken)

@@ -24,6 +24,13 @@ final class Haproxy {
   /** In each backend, for the time without tasks. */
   static final String WAITING_SERVER = "wait";
 
+  /**
+   * A task that refuses a connection is out of use until its port is open. Without this, HAProxy goes from one such task to the
+   * next without a pause, and uses up a request's retries at once. A task that takes connections is checked only once an hour.
+   */
+  private static final String WHILE_REFUSING =
+      " observe layer4 error-limit 1 on-error mark-down check inter 1h fastinter 200ms downinter 200ms rise 1 fall 1";
+
   /** Ends the key of the option that holds the digest of a host's certificate, which HAProxy cannot return. */
   private static final String DIGEST = ".pem";
 
@@ -165,10 +172,11 @@ final class Haproxy {
       if (enabled == null) {
         // Without both settings of the pool, a server that is added here keeps no connections.
         socket.run("add server " + backend + "/" + name + " " + server.address() + ":" + server.port()
-            + " pool-max-conn -1 pool-purge-delay 1s" + (server.h2c() ? " proto h2" : ""), "New server registered");
+            + " pool-max-conn -1 pool-purge-delay 1s" + WHILE_REFUSING + (server.h2c() ? " proto h2" : ""),
+            "New server registered");
       }
       if (enabled == null || !enabled) {
-        socket.run("set server " + backend + "/" + name + " state ready");
+        socket.run("enable health " + backend + "/" + name + "; set server " + backend + "/" + name + " state ready");
       }
     }
     return names;

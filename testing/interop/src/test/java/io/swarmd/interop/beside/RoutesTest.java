@@ -121,7 +121,8 @@ class RoutesTest {
   @Tag("routes-7")
   void updateLosesNoRequest() throws IOException {
     try (Client load = swarm.load(SHOP)) {
-      swarm.update("shop", "--env-add V=2");
+      // The update does not wait for ports, so for a while both tasks run and refuse connections.
+      swarm.update("shop", "--env-add V=2 --env-add LATE=6");
       load.awaitVersion("2");
       assertThat(load.lost()).isEmpty();
     }
