@@ -3,6 +3,7 @@ package io.swarmd.swarmctl;
 import io.swarmd.model.release.ProgramVersion;
 import io.swarmd.swarmctl.access.AccessCommands;
 import io.swarmd.swarmctl.audit.AuditCommand;
+import io.swarmd.swarmctl.backup.BackupCommands;
 import io.swarmd.swarmctl.cluster.ClusterCommands;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Catalogue;
@@ -89,7 +90,7 @@ public final class SwarmctlMain {
             PortForward.command()),
         Section.of("What it is given", DependencyCommands.configs(), ImageCommands.group(), NetworkCommands.group(),
             RegistryCommands.group(), DependencyCommands.secrets(), VolumeCommands.group()),
-        Section.of("The swarm itself", AccessCommands.group(), AuditCommand.command(),
+        Section.of("The swarm itself", AccessCommands.group(), AuditCommand.command(), BackupCommands.group(),
             ClusterCommands.group(), NodeCommands.group(), HealthCommand.command(),
             WatchCommand.command()),
         Section.of("Objects of programs around it", ExtensionCommands.group(), DependencyCommands.resources()),

@@ -8,7 +8,6 @@ import io.swarmd.swarmctl.command.Parser;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,8 +42,7 @@ class HelpTest {
   @Test
   void allExamplesAreValid() {
     CommandPath top = SwarmctlMain.catalogue(variable -> null).top();
-    List<CommandPath> commands = top.entries().stream().map(top::below).flatMap(place -> place.command().isPresent()
-        ? Stream.of(place) : place.entries().stream().map(place::below)).toList();
+    List<CommandPath> commands = top.commands();
 
     assertThat(commands.stream().filter(place -> place.examples().isEmpty()).map(CommandPath::fullName))
         .as("commands without a worked example in examples.txt").isEmpty();

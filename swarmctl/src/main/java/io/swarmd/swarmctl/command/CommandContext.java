@@ -9,6 +9,7 @@ import io.swarmd.api.WatchGrpc;
 import io.swarmd.api.v1.AccessGrpc;
 import io.swarmd.api.v1.AuditGrpc;
 import io.swarmd.api.v1.BackupGrpc;
+import io.swarmd.api.v1.BackupTargetsGrpc;
 import io.swarmd.api.v1.CapacityGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.LocalVolumesGrpc;
@@ -82,6 +83,10 @@ public record CommandContext(InputStream in, PrintStream out, PrintStream err, F
 
   VolumeHomesGrpc.VolumeHomesBlockingStub volumeHomes(String socket) {
     return VolumeHomesGrpc.newBlockingStub(connect.apply(socket));
+  }
+
+  BackupTargetsGrpc.BackupTargetsBlockingStub backupTargets(String socket) {
+    return BackupTargetsGrpc.newBlockingStub(connect.apply(socket));
   }
 
   RoutesGrpc.RoutesBlockingStub routes(String socket) {

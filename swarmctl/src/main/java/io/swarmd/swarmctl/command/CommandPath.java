@@ -40,6 +40,12 @@ public record CommandPath(Catalogue catalogue, List<Entry> path) {
     return path.getLast() instanceof Group group ? List.copyOf(group.commands()) : List.of();
   }
 
+  /** Returns the paths of all commands below this one, also those in groups within a group. */
+  public List<CommandPath> commands() {
+    return entries().stream().map(this::below)
+        .flatMap(place -> place.command().isPresent() ? Stream.of(place) : place.commands().stream()).toList();
+  }
+
   Optional<CommandPath> next(String typed) {
     Stream<? extends Entry> hidden = path.isEmpty() ? catalogue.hidden().stream() : Stream.empty();
     return Stream.concat(entries().stream(), hidden).filter(entry -> entry.isCalled(typed)).findFirst().map(this::below);

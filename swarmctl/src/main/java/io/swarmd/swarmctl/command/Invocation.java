@@ -10,6 +10,7 @@ import io.swarmd.api.WatchGrpc;
 import io.swarmd.api.v1.AccessGrpc;
 import io.swarmd.api.v1.AuditGrpc;
 import io.swarmd.api.v1.BackupGrpc;
+import io.swarmd.api.v1.BackupTargetsGrpc;
 import io.swarmd.api.v1.CapacityGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.LocalVolumesGrpc;
@@ -119,6 +120,11 @@ public final class Invocation {
   /** Changes the homes of volumes; managers of earlier releases do not have this service. */
   public VolumeHomesGrpc.VolumeHomesBlockingStub volumeHomes() {
     return session.volumeHomes(socket);
+  }
+
+  /** Managers of earlier releases do not have this service. */
+  public BackupTargetsGrpc.BackupTargetsBlockingStub backupTargets() {
+    return session.backupTargets(socket);
   }
 
   /** Managers of earlier releases do not have this service. */

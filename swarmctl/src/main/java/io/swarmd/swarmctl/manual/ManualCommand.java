@@ -76,9 +76,8 @@ public final class ManualCommand {
       if (place.command().isPresent()) {
         blocks.addAll(body(place));
       }
-      place.entries().forEach(entry -> {
-        CommandPath below = place.below(entry);
-        blocks.addAll(List.of("## " + below.fullName(), entry.summary() + "."));
+      place.commands().forEach(below -> {
+        blocks.addAll(List.of("## " + below.fullName(), below.summary() + "."));
         blocks.addAll(body(below));
       });
       return new Page(place.path().getLast().name() + ".md", joined(blocks));
@@ -148,10 +147,10 @@ public final class ManualCommand {
       List<String> lines = new ArrayList<>(head(place));
       lines.addAll(flags(".SH OPTIONS", place.ownFlags()));
       lines.addAll(examples("EXAMPLES", place.examples()));
-      place.entries().forEach(entry -> {
-        CommandPath below = place.below(entry);
-        lines.addAll(List.of(".SH " + escaped(entry.name().toUpperCase(Locale.ROOT)), bold(Help.synopsis(below)),
-            ".PP", escaped(entry.summary()) + "."));
+      place.commands().forEach(below -> {
+        String name = below.fullName().substring(place.fullName().length() + 1);
+        lines.addAll(List.of(".SH " + escaped(name.toUpperCase(Locale.ROOT)), bold(Help.synopsis(below)),
+            ".PP", escaped(below.summary()) + "."));
         lines.addAll(flags(".PP", below.ownFlags()));
         lines.addAll(examples("", below.examples()));
       });

@@ -13,6 +13,7 @@ import io.swarmd.controlapi.FarewellService;
 import io.swarmd.controlapi.ResourceAllocatorService;
 import io.swarmd.controlapi.access.AccessCheck;
 import io.swarmd.controlapi.access.AccessService;
+import io.swarmd.controlapi.backup.BackupTargetsService;
 import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeHomesService;
 import io.swarmd.controlapi.home.VolumeNodes;
@@ -135,6 +136,7 @@ final class ManagerParts implements AutoCloseable {
         new ControlService(lasting, store, group, workers, externals, waiting::adviseOn),
         new AccessService(lasting, store, group, workers),
         new RoutesService(lasting, store, group, workers, usage.doors()::addTo),
+        new BackupTargetsService(lasting, store, group, workers),
         watches,
         new LoginService(lasting, store, group, workers),
         new ResourceAllocatorService(lasting, store, group, workers),

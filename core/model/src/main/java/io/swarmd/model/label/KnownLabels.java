@@ -10,6 +10,7 @@ import static io.swarmd.model.release.Release.THIRD;
 
 import io.swarmd.api.Annotations;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.container.NodeDevices;
 import io.swarmd.model.container.NodeRequirement;
@@ -146,6 +147,7 @@ public final class KnownLabels {
       new Label(RELAY, Target.NODE, SWITCH, "forwards encrypted traffic between nodes that cannot reach each other"),
       new Label(RegistryLogin.LABEL, Target.SECRET, "`ghcr.io`", "makes the secret the swarm's login for this registry"),
 
+      new Label(TargetSecrets.LABEL, Target.SECRET, "", "marks the internal secret of a backup target"),
       reported(NetworkLabels.CARRIES, "`overlay` if the node supports overlay networks, else `none`"),
       reported(NetworkLabels.MISSING, "why it supports no overlay networks"),
       reported(NetworkLabels.PORTS_MISSING, "why published ports may not answer"),

@@ -14,6 +14,7 @@ import io.swarmd.api.v1.OidcProvider;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.TeamQuota;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.label.Label;
@@ -43,6 +44,7 @@ public record Need(Release release, String what) {
   public static final Need VOLUME_HOMES = new Need(Release.FOURTH, "a home for a volume");
 
   public static final Need ROUTES = new Need(Release.FOURTH, "a setting for routes");
+  public static final Need BACKUPS = new Need(Release.FOURTH, "a backup to a target");
 
   /**
    * What a write asks for, apart from its {@link NewField}s. Only what it adds or changes counts: an older leader may have
@@ -57,6 +59,7 @@ public record Need(Release release, String what) {
       case Network network when !NetworkTraits.encrypted((Network) before) && getsWireGuard(network, engines) ->
           third("WireGuard for network " + network.getSpec().getAnnotations().getName());
       case Secret secret when DoorSecrets.is(secret) -> Optional.of(ROUTES);
+      case Secret secret when TargetSecrets.is(secret) -> Optional.of(BACKUPS);
       case Secret secret when isLogin(secret) && !isLogin((Secret) before) ->
           third("registry login " + secret.getSpec().getAnnotations().getName());
       case Volume volume when !((Volume) before).hasSpec() ->

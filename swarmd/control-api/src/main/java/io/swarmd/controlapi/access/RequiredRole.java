@@ -44,6 +44,8 @@ public enum RequiredRole {
       ANY_ROLE swarmd.v1.LocalVolumes ListLocalVolumes
       MEMBER swarmd.v1.VolumeHomes CreateHomes SetHome RemoveLocalVolume
       OPERATOR swarmd.v1.VolumeHomes MoveHomes
+      ANY_ROLE swarmd.v1.BackupTargets ListBackupTargets
+      MEMBER swarmd.v1.BackupTargets AddBackupTarget RemoveBackupTarget
       ANY_ROLE swarmd.v1.Routes ListRoutes
       MEMBER swarmd.v1.Routes RetryCertificate
       MEMBER swarmd.v1.Audit ReadAudit

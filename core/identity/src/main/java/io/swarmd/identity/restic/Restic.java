@@ -1,0 +1,180 @@
+package io.swarmd.identity.restic;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.swarmd.api.v1.BackupSnapshot;
+import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.model.time.WireTime;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Runs restic for one target. Calls block and are thread-safe. Their exceptions have messages for users, without keys.
+ *
+ * @param patience how long restic may move no data, or find the repository locked, before it is given up
+ */
+public record Restic(BackupTarget target, Duration patience) {
+
+  public static final String MISSING = "restic is not installed";
+  /** Tests do not wait for minutes. */
+  public static final Duration PATIENCE = Duration.parse(System.getProperty("swarmd.backup.patience", "PT2M"));
+
+  private static final Duration LOCK_PAUSE = Duration.ofSeconds(2);
+  /** The daemon's other variables stay away, as they may hold keys that are not the target's. */
+  private static final Pattern INHERITED = Pattern.compile("(?i)PATH|TMPDIR|SSL_CERT_(FILE|DIR)|(HTTPS?|NO)_PROXY");
+
+  /** Writes what restic is to save. If it throws, no snapshot is made. */
+  @FunctionalInterface
+  public interface Input {
+
+    void writeTo(OutputStream restic) throws IOException;
+  }
+
+  /** restic has ended with an error. */
+  public static final class Failure extends IOException {
+
+    private static final long serialVersionUID = 1;
+
+    private final int exitCode;
+    private final String errors;
+
+    Failure(String message, int exitCode, String errors) {
+      super(message);
+      this.exitCode = exitCode;
+      this.errors = errors;
+    }
+
+    public int exitCode() {
+      return exitCode;
+    }
+
+    /** The end of its standard error. */
+    public String errors() {
+      return errors;
+    }
+  }
+
+  public Restic(BackupTarget target) {
+    this(target, PATIENCE);
+  }
+
+  public static boolean isInstalled() {
+    return Stream.of(Objects.requireNonNullElse(System.getenv("PATH"), "").split(File.pathSeparator))
+        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "restic")));
+  }
+
+  /** Checks that the repository can be read and written, and creates it if there is none. Returns whether it did. */
+  public boolean openOrCreate() throws IOException {
+    try {
+      // Takes a lock, which is a write.
+      run("list", "keys");
+      return false;
+    } catch (Failure failure) {
+      // Only then: restic takes any error for a missing repository, and would write a new key over the old one.
+      if (!failure.errors().contains("does not exist")) {
+        throw failure;
+      }
+    }
+    run("init");
+    return true;
+  }
+
+  /** Removes the locks of programs that have died, and waits for those that are left. Call this before a backup. */
+  public void prepare() throws IOException {
+    run("unlock");
+    run("list", "keys");
+  }
+
+  /**
+   * Lists snapshots, the oldest first. Takes no lock.
+   *
+   * @param filter such as {@code --host NAME}
+   */
+  public List<BackupSnapshot> snapshots(String... filter) throws IOException {
+    String json = run(Stream.concat(Stream.of("snapshots", "--json", "--no-lock"), Stream.of(filter)).toArray(String[]::new));
+    return new ObjectMapper().readTree(json).valueStream().map(each -> BackupSnapshot.newBuilder().setId(each.path("id").asText())
+            .setTime(WireTime.timestamp(OffsetDateTime.parse(each.path("time").asText()).toInstant()))
+            .addAllTags(each.path("tags").valueStream().map(JsonNode::asText).toList()).build())
+        .sorted(Comparator.comparing(snapshot -> WireTime.instant(snapshot.getTime()))).toList();
+  }
+
+  /** Returns the standard output. */
+  public String run(String... arguments) throws IOException {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    run(Path.of("/"), output, List.of(arguments));
+    return output.toString(StandardCharsets.UTF_8);
+  }
+
+  /** Runs in a directory, and again while another restic has locked the repository. */
+  public void run(Path directory, OutputStream output, List<String> arguments) throws IOException {
+    for (Duration waited = Duration.ZERO; ; waited = waited.plus(LOCK_PAUSE)) {
+      try {
+        new ResticProcess(this, builder(arguments).directory(directory.toFile())).run(Optional.empty(), output);
+        return;
+      } catch (Failure failure) {
+        if (!failure.errors().contains("already locked") || waited.compareTo(patience.dividedBy(2)) >= 0) {
+          throw failure;
+        }
+      }
+      try {
+        Thread.sleep(LOCK_PAUSE);
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("swarmd is stopping");
+      }
+    }
+  }
+
+  /**
+   * Saves a stream as one file. There is a snapshot only if the input was written to its end, even if this process is killed.
+   *
+   * @param options of {@code restic backup}
+   */
+  public void save(String file, Input input, String... options) throws IOException {
+    List<String> arguments = new ArrayList<>(List.of("backup", "--quiet", "--stdin", "--stdin-filename", file));
+    arguments.addAll(List.of(options));
+    new ResticProcess(this, builder(arguments)).run(Optional.of(input), OutputStream.nullOutputStream());
+  }
+
+  /** Other users of the machine can read a command line, but not the environment. */
+  private ProcessBuilder builder(List<String> arguments) throws IOException {
+    if (!isInstalled()) {
+      throw new IOException(MISSING);
+    }
+    ProcessBuilder builder = new ProcessBuilder(Stream.concat(Stream.of("restic", "--no-cache"), arguments.stream()).toList());
+    Map<String, String> variables = builder.environment();
+    variables.keySet().removeIf(INHERITED.asMatchPredicate().negate());
+    // Reports of progress would count as moved data.
+    variables.putAll(Map.of("RESTIC_REPOSITORY", target.getRepository(), "RESTIC_PASSWORD", target.getPassword(),
+        "AWS_ACCESS_KEY_ID", target.getAccessKeyId(), "AWS_SECRET_ACCESS_KEY", target.getSecretAccessKey(),
+        "AWS_DEFAULT_REGION", target.getRegion(), "RESTIC_PROGRESS_FPS", "0.001"));
+    return builder;
+  }
+
+  /** Servers may repeat a key in their errors. */
+  String withoutKeys(String text) {
+    return Stream.of(target.getSecretAccessKey(), target.getAccessKeyId(), target.getPassword()).filter(key -> !key.isEmpty())
+        .reduce(text, (rest, key) -> rest.replaceAll("(?<!\\w)" + Pattern.quote(key) + "(?!\\w)", "..."));
+  }
+
+  @Override
+  public String toString() {
+    return "restic for " + target.getName();
+  }
+}

@@ -1,0 +1,194 @@
+package io.swarmd.identity.restic;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** One run of restic, which ends when its target hangs, and when this process dies. */
+final class ResticProcess {
+
+  /**
+   * Passes the input on. restic takes the end of a pipe for the end of the data, and would save half a dump if swarmd were killed.
+   * So the shell kills it first, unless swarmd has written to the file $0 that all is there.
+   */
+  private static final String GUARD = "read -r pid || exit; cat && test -s \"$0\" || kill -KILL \"$pid\"";
+  /** Less than this is restic's own small talk, such as the renewal of its lock. */
+  private static final long PROGRESS_BYTES = 64 << 10;
+  private static final int LOOKS = 8;
+  private static final int KEPT_CHARACTERS = 64 << 10;
+  private static final int LONGEST_MESSAGE = 300;
+  /** A dump may wait for a lock of its database, and its reader may be a database that builds an index. */
+  private static final int TIMES_FOR_OTHERS = 30;
+
+  private final Restic restic;
+  private final ProcessBuilder builder;
+  private final StringBuffer errors = new StringBuffer();
+  /** Whether restic waits for the writer of its input or the reader of its output, and not for the target. */
+  private volatile boolean waitsForOthers;
+  private volatile Optional<String> givenUp = Optional.empty();
+
+  ResticProcess(Restic restic, ProcessBuilder builder) {
+    this.restic = restic;
+    this.builder = builder;
+  }
+
+  void run(Optional<Restic.Input> input, OutputStream output) throws IOException {
+    Path whole = Files.createTempFile("swarmd-restic", "");
+    List<Process> both = List.of();
+    try {
+      both = ProcessBuilder.startPipeline(List.of(
+          new ProcessBuilder("sh", "-c", GUARD, whole.toString()).redirectError(ProcessBuilder.Redirect.DISCARD), builder));
+      Process process = both.getLast();
+      OutputStream pipe = both.getFirst().getOutputStream();
+      pipe.write((process.pid() + "\n").getBytes(StandardCharsets.US_ASCII));
+      pipe.flush();
+      Thread listener = Thread.ofPlatform().daemon().name("restic-errors").start(() -> listen(process));
+      Thread.ofVirtual().name("restic-watch").start(() -> watch(process));
+      input.ifPresent(source -> Thread.ofPlatform().daemon().name("restic-input").start(() -> feed(source, pipe, whole, process)));
+      copy(process.getInputStream(), output);
+      listener.join();
+      requireSuccess(process.waitFor());
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("swarmd is stopping");
+    } finally {
+      // restic first: the end of the guard is the end of its input.
+      both.reversed().forEach(Process::destroyForcibly);
+      Files.deleteIfExists(whole);
+    }
+  }
+
+  private void copy(InputStream from, OutputStream to) throws IOException {
+    byte[] part = new byte[(int) PROGRESS_BYTES];
+    for (int length = from.read(part); length >= 0; length = from.read(part)) {
+      waitsForOthers = true;
+      to.write(part, 0, length);
+      waitsForOthers = false;
+    }
+  }
+
+  private void feed(Restic.Input source, OutputStream pipe, Path whole, Process process) {
+    Feed feed = new Feed(pipe);
+    try {
+      waitsForOthers = true;
+      source.writeTo(feed);
+      waitsForOthers = false;
+      Files.writeString(whole, "whole");
+      pipe.close();
+    } catch (IOException | RuntimeException failure) {
+      if (!feed.broken) {
+        giveUp(process, String.valueOf(failure.getMessage()));
+      }
+    }
+  }
+
+  private final class Feed extends OutputStream {
+
+    private final OutputStream pipe;
+    /** restic has ended then, and says why. */
+    private boolean broken;
+
+    Feed(OutputStream pipe) {
+      this.pipe = pipe;
+    }
+
+    @Override
+    public void write(int one) throws IOException {
+      write(new byte[] {(byte) one}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      waitsForOthers = false;
+      broken = true;
+      pipe.write(bytes, offset, length);
+      pipe.flush();
+      broken = false;
+      waitsForOthers = true;
+    }
+  }
+
+  private void listen(Process process) {
+    try (var lines = process.errorReader(StandardCharsets.UTF_8)) {
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        errors.append(restic.withoutKeys(line)).append('\n').delete(0, Math.max(0, errors.length() - KEPT_CHARACTERS));
+      }
+    } catch (IOException closed) {
+      // The program was ended.
+    }
+  }
+
+  /** A large backup takes hours, so the limit is on standing still. */
+  private void watch(Process process) {
+    long moved = 0;
+    int idle = 0;
+    int idleForOthers = 0;
+    try {
+      while (!process.waitFor(restic.patience().dividedBy(LOOKS))) {
+        long now = moved(process);
+        if (now - moved >= PROGRESS_BYTES) {
+          moved = now;
+          idle = 0;
+          idleForOthers = 0;
+        } else if (waitsForOthers && ++idleForOthers >= LOOKS * TIMES_FOR_OTHERS) {
+          giveUp(process, "the dump stood still for " + restic.patience().multipliedBy(TIMES_FOR_OTHERS).toSeconds() + " s");
+        } else if (!waitsForOthers && ++idle >= LOOKS) {
+          giveUp(process, "target " + restic.target().getName() + " did not answer for " + restic.patience().toSeconds() + " s"
+              + (errors.isEmpty() ? "" : ": " + complaint()));
+        }
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** The bytes that the process has read and written, also over the network. */
+  private static long moved(Process process) {
+    try {
+      return Files.readAllLines(Path.of("/proc/" + process.pid(), "io")).stream().filter(line -> line.matches("[rw]char: \\d+"))
+          .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(' ') + 1))).sum();
+    } catch (IOException ended) {
+      return 0;
+    }
+  }
+
+  /** Lets restic remove its lock, if the target takes that. It makes no snapshot after this signal. */
+  private void giveUp(Process process, String why) {
+    givenUp = givenUp.or(() -> Optional.of(why));
+    try {
+      new ProcessBuilder("sh", "-c", "kill -INT " + process.pid()).start().waitFor();
+      process.waitFor(Duration.ofSeconds(2));
+    } catch (IOException noShell) {
+      // The lock is left, and counts as stale.
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    process.toHandle().destroyForcibly();
+  }
+
+  private void requireSuccess(int exitCode) throws IOException {
+    if (givenUp.isPresent()) {
+      throw new IOException(givenUp.get());
+    }
+    if (exitCode != 0) {
+      throw new Restic.Failure("target " + restic.target().getName() + ": "
+          + (errors.isEmpty() ? "restic ended with " + exitCode : complaint()), exitCode, errors.toString());
+    }
+  }
+
+  /** The line that says most. */
+  private String complaint() {
+    List<String> lines = errors.toString().lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+    String line = lines.stream().filter(each -> each.startsWith("Fatal: ")).findFirst()
+        .or(() -> lines.stream().findFirst()).orElse("").replace("Fatal: ", "");
+    return line.length() <= LONGEST_MESSAGE ? line
+        : line.substring(0, LONGEST_MESSAGE / 2) + "..." + line.substring(line.length() - LONGEST_MESSAGE / 2);
+  }
+}

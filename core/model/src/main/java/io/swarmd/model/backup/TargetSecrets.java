@@ -1,0 +1,82 @@
+package io.swarmd.model.backup;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import io.swarmd.api.Annotations;
+import io.swarmd.api.Secret;
+import io.swarmd.api.v1.BackupTarget;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The targets of backups, each in an internal secret with a label (docs/services/volume-backups.md). Pure. */
+public final class TargetSecrets {
+
+  /** Has the target's name. */
+  public static final String LABEL = "swarmd.backup-target";
+  /** Of the ids. Users cannot choose ids. */
+  public static final String PREFIX = LABEL + ".";
+
+  private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9_.-]{0,63}");
+  /** No user and password, as the repository is shown. */
+  private static final Pattern S3 =
+      Pattern.compile("s3:(https?://)?([a-zA-Z0-9][\\w.-]*|\\[[0-9a-fA-F:]+])(:\\d{1,5})?/[a-zA-Z0-9][\\w./-]*");
+  private static final int LONGEST = 1000;
+
+  private TargetSecrets() {}
+
+  public static String id(String name) {
+    return PREFIX + name;
+  }
+
+  public static boolean is(Message object) {
+    return object instanceof Secret secret && secret.getId().startsWith(PREFIX);
+  }
+
+  /** Empty for other secrets. */
+  public static Optional<BackupTarget> of(Secret secret) {
+    try {
+      return !is(secret) ? Optional.empty() : Optional.of(BackupTarget.parseFrom(secret.getSpec().getData()))
+          .filter(target -> id(target.getName()).equals(secret.getId()));
+    } catch (InvalidProtocolBufferException changedByAdmins) {
+      return Optional.empty();
+    }
+  }
+
+  /** No user's secret can have a slash in its name. */
+  public static Secret secret(BackupTarget target) {
+    Secret.Builder secret = Secret.newBuilder().setId(id(target.getName())).setInternal(true);
+    secret.getSpecBuilder().setData(target.toByteString()).getAnnotationsBuilder().setName("backup-target/" + target.getName())
+        .putLabels(LABEL, target.getName());
+    return secret.build();
+  }
+
+  /** What decides which team owns a target: its name, as for a volume. */
+  public static Annotations owner(String name) {
+    return Annotations.newBuilder().setName(name).build();
+  }
+
+  public static boolean isName(String name) {
+    return NAME.matcher(name).matches();
+  }
+
+  /** Why a target cannot be stored. The text repeats no value but the name, as any may be a key in the wrong place. */
+  public static Optional<String> validate(BackupTarget target) {
+    if (!isName(target.getName())) {
+      return Optional.of("name: write up to 64 small letters, digits, '_', '.' and '-'");
+    }
+    if (target.getRepository().length() > LONGEST || !S3.matcher(target.getRepository()).matches()) {
+      return Optional.of("repository: write s3:HOST/BUCKET, or s3:http://HOST:PORT/BUCKET/FOLDER, without keys");
+    }
+    // Without keys restic would look for those of the machine that it runs on.
+    return unfit("AWS_ACCESS_KEY_ID", target.getAccessKeyId())
+        .or(() -> unfit("AWS_SECRET_ACCESS_KEY", target.getSecretAccessKey()))
+        .or(() -> unfit("RESTIC_PASSWORD", target.getPassword()))
+        .or(() -> unfit("AWS_DEFAULT_REGION", target.getRegion()).filter(_ -> !target.getRegion().isEmpty()));
+  }
+
+  private static Optional<String> unfit(String field, String value) {
+    return value.isBlank() ? Optional.of(field + " is missing")
+        : value.length() > LONGEST || value.chars().anyMatch(Character::isISOControl)
+            ? Optional.of(field + " must be one line of at most " + LONGEST + " characters") : Optional.empty();
+  }
+}

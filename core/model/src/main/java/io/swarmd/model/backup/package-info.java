@@ -1,0 +1,2 @@
+/** Targets of backups, and the backups of volumes. */
+package io.swarmd.model.backup;

@@ -1,0 +1,2 @@
+/** Finds targets of backups, and what volumes ask for. */
+package io.swarmd.store.backup;

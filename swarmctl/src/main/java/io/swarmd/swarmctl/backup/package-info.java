@@ -1,0 +1,2 @@
+/** The commands for backups and their targets. */
+package io.swarmd.swarmctl.backup;
