@@ -3,9 +3,9 @@ package io.swarmd.agent.exec;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.model.node.DiskLabels;
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.OptionalLong;
 
 /**
  * Reports the free disk space where tasks keep their files. The value is rounded to large steps, because every change is sent to
@@ -19,23 +19,40 @@ public final class FreeSpace {
   private static final long[] STEPS =
       {16, 50, 100, 200, 500, GIB, 2 * GIB, 5 * GIB, 10 * GIB, 20 * GIB, 50 * GIB, 100 * GIB, 200 * GIB, 500 * GIB, 1000 * GIB};
 
+  private static final int NEARLY_FULL = 85;
+  private static final int FULLEST = 95;
+  private static final int USE_STEP = 5;
+  private static final int USE_TOLERANCE = 2;
+
   /** The step last reported: -1 for none yet, 0 for a full disk. */
   private int reportedStep = -1;
+  /** The share in use that was last reported, in percent; 0 for none. */
+  private int reportedUse;
 
   /**
    * Adds the free space of a directory's disk to the description. Returns the description unchanged if the space cannot be read.
    */
   public NodeDescription addTo(NodeDescription node, Path directory) {
-    OptionalLong free = free(directory);
-    return free.isEmpty() ? node : addTo(node, free.getAsLong(), directory.toString());
+    try {
+      FileStore disk = Files.getFileStore(directory);
+      long free = disk.getUsableSpace();
+      return addUse(addTo(node, free, directory.toString()), disk.getTotalSpace() - disk.getUnallocatedSpace(), free);
+    } catch (IOException unseen) {
+      return node;
+    }
   }
 
-  private static OptionalLong free(Path directory) {
-    try {
-      return OptionalLong.of(Files.getFileStore(directory).getUsableSpace());
-    } catch (IOException unseen) {
-      return OptionalLong.empty();
+  /** Counts as {@code df} does: what is reserved for root is neither used nor free. */
+  synchronized NodeDescription addUse(NodeDescription node, long usedBytes, long freeBytes) {
+    int percent = (int) Math.ceil(100.0 * usedBytes / Math.max(1, usedBytes + freeBytes));
+    if (percent > reportedUse || percent < reportedUse - USE_TOLERANCE) {
+      reportedUse = percent < NEARLY_FULL ? 0 : Math.min(FULLEST, percent - percent % USE_STEP);
     }
+    NodeDescription.Builder described = node.toBuilder();
+    if (reportedUse > 0) {
+      described.getEngineBuilder().putLabels(DiskLabels.USED, reportedUse + "%");
+    }
+    return described.build();
   }
 
   synchronized NodeDescription addTo(NodeDescription node, long freeBytes, String place) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.model.node.DiskLabels;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class FreeSpaceTest {
@@ -19,6 +20,13 @@ class FreeSpaceTest {
   void aFullDiskIsSaidWithItsPlace() {
     assertThat(labels(3)).containsOnly(Map.entry(DiskLabels.FREE, "0"), Map.entry(DiskLabels.FULL, "no space left at /data"));
     assertThat(labels(700)).containsOnly(Map.entry(DiskLabels.FREE, "500 MiB"));
+  }
+
+  @Test
+  void aNearlyFullDiskIsSaidInStepsUntilItHasClearlyMoreRoom() {
+    assertThat(IntStream.of(84, 85, 89, 83, 82, 84, 91, 100, 93, 92, 10).mapToObj(used -> space
+        .addUse(NodeDescription.getDefaultInstance(), used, 100 - used).getEngine().getLabelsOrDefault(DiskLabels.USED, "")))
+        .containsExactly("", "85%", "85%", "85%", "", "", "90%", "95%", "95%", "90%", "");
   }
 
   @Test

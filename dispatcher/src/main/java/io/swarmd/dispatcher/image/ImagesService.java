@@ -15,10 +15,12 @@ import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.ListImagesRequest;
 import io.swarmd.api.v1.ListImagesResponse;
+import io.swarmd.api.v1.ListPrunedRequest;
 import io.swarmd.api.v1.NodeImages;
 import io.swarmd.api.v1.OpenConnection;
 import io.swarmd.api.v1.PruneImagesRequest;
 import io.swarmd.api.v1.PruneImagesResponse;
+import io.swarmd.api.v1.PrunedImages;
 import io.swarmd.api.v1.ReadImageRequest;
 import io.swarmd.api.v1.RemoveImages;
 import io.swarmd.api.v1.StoredImage;
@@ -28,11 +30,13 @@ import io.swarmd.dispatcher.image.RelayLimiter.Journey;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.model.image.ImageName;
+import io.swarmd.model.image.PruneRecord;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.image.UnneededImages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -132,7 +136,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
   }
 
   /** The lists of all nodes that run containers, by name. Those that cannot be asked have an error instead. */
-  private CompletableFuture<List<NodeImages>> list() {
+  public CompletableFuture<List<NodeImages>> list() {
     StoreView view = store.view();
     NodeQuery<NodeImages> query = new NodeQuery<>(
         ImageCall.newBuilder().setList(ListImagesRequest.getDefaultInstance()).build(), NodeImages.parser(), SHORT_TIMEOUT);
@@ -186,7 +190,14 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
     }).whenComplete((response, failure) -> respond(answer, response, failure));
   }
 
-  private CompletableFuture<NodeImages> remove(NodeImages chosen) {
+  @Override
+  public void listPruned(ListPrunedRequest request, StreamObserver<PrunedImages> answer) {
+    respond(answer, PrunedImages.newBuilder().addAllImages(PruneRecord.read(store.view().get(Table.RESOURCE, PruneRecord.ID)))
+        .build(), null);
+  }
+
+  /** Returns the images that went, or an error. */
+  public CompletableFuture<NodeImages> remove(NodeImages chosen) {
     RemoveImages ids = RemoveImages.newBuilder().addAllIds(chosen.getImagesList().stream().map(StoredImage::getId).toList())
         .build();
     StoreView view = store.view();

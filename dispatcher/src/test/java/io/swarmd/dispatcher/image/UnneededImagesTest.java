@@ -9,6 +9,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.StoredImage;
 import io.swarmd.dispatcher.Samples;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.store.image.UnneededImages;
 import io.swarmd.store.simulated.StoreFixture;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -224,8 +224,12 @@ public final class ClusterCommands {
     static void print(Invocation in, Cluster cluster) {
       ClusterSpec spec = cluster.getSpec();
       Columns details = Columns.properties().property("ID", cluster.getId())
-          .property("Name", spec.getAnnotations().getName())
-          .line("Orchestration settings:")
+          .property("Name", spec.getAnnotations().getName());
+      if (spec.getAnnotations().getLabelsCount() > 0) {
+        details.line("Labels:");
+        Pairs.sorted(spec.getAnnotations().getLabelsMap()).forEach((key, value) -> details.line("  " + key + "=" + value));
+      }
+      details.line("Orchestration settings:")
           .line("  Task history entries: " + spec.getOrchestration().getTaskHistoryRetentionLimit())
           .line("Dispatcher settings:")
           .line("  Dispatcher heartbeat period: " + span(spec.getDispatcher().getHeartbeatPeriod()))

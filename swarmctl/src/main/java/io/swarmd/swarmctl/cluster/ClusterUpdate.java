@@ -13,6 +13,7 @@ import io.swarmd.model.certificate.CertificateText;
 import io.swarmd.model.certificate.KeyText;
 import io.swarmd.model.external.AuthorityOption;
 import io.swarmd.model.external.AuthorityUrl;
+import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
@@ -21,12 +22,14 @@ import io.swarmd.swarmctl.command.Deadline;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.UsageException;
+import io.swarmd.swarmctl.label.LabelChanges;
 import io.swarmd.swarmctl.lookup.Objects;
 import io.swarmd.swarmctl.text.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** Updates the cluster's settings (control sheet, 18.5). Only those with a flag change. */
 final class ClusterUpdate {
@@ -53,6 +56,7 @@ final class ClusterUpdate {
         Flag.text("--rotate-join-token", "make a new join token for worker or manager").oneOf("worker", "manager"),
         Flag.toggle("--rotate-unlock-key", "make a new unlock key"),
         Flag.toggle("--autolock", "lock managers with a key when they stop")));
+    flags.addAll(LabelChanges.FLAGS);
     flags.addAll(RootRotation.FLAGS);
     flags.addAll(RouteSettings.FLAGS);
     return flags;
@@ -89,6 +93,8 @@ final class ClusterUpdate {
     ClusterSpec.Builder spec = stored.getSpec().toBuilder();
     RootRotation.edit(in, stored, spec);
     ExternalAuthority.edit(in, spec);
+    Map<String, String> labels = LabelChanges.of(in, Target.CLUSTER, spec.getAnnotations().getLabelsMap());
+    spec.getAnnotationsBuilder().clearLabels().putAllLabels(labels);
     if (in.given("--taskhistory")) {
       spec.getOrchestrationBuilder().setTaskHistoryRetentionLimit(in.number("--taskhistory"));
     }

@@ -2,9 +2,11 @@ package io.swarmd.swarmctl.image;
 
 import com.google.protobuf.Timestamp;
 import io.swarmd.api.v1.ListImagesRequest;
+import io.swarmd.api.v1.ListPrunedRequest;
 import io.swarmd.api.v1.NodeImages;
 import io.swarmd.api.v1.PruneImagesRequest;
 import io.swarmd.api.v1.PruneImagesResponse;
+import io.swarmd.api.v1.PrunedImage;
 import io.swarmd.api.v1.StoredImage;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.swarmctl.command.ArgumentRule;
@@ -40,6 +42,14 @@ public final class ImageCommands {
           .wide()
           .column("Digests", row -> String.join(", ", row.image.getDigestsList()));
 
+  private static final Listing<PrunedImage> PRUNED = Listing.<PrunedImage>of(2, row -> row.getImage().getId(), Output::json)
+      .column("Node", PrunedImage::getNodeName)
+      .column("Image", row -> name(row.getImage()))
+      .column("ID", row -> shortId(row.getImage()))
+      .column("Size", row -> Amounts.bytes(row.getImage().getSize()))
+      .column("Status", row -> row.getConfirmed() ? "removed" : "not confirmed")
+      .age("When", PrunedImage::getAt);
+
   private ImageCommands() {}
 
   public static Group group() {
@@ -47,7 +57,10 @@ public final class ImageCommands {
         Command.of("ls", "List the images that each node has", "", ArgumentRule.none("ls command takes no arguments"),
             IMAGES.flags(NODE), ImageCommands::list),
         Command.of("prune", "Remove images from all nodes that no service needs, neither as it is nor after a rollback", "",
-            ArgumentRule.none("prune command takes no arguments"), List.of(FORCE, DRY_RUN), ImageCommands::prune));
+            ArgumentRule.none("prune command takes no arguments"), List.of(FORCE, DRY_RUN), ImageCommands::prune),
+        Command.of("pruned", "List the images that went by themselves from nodes with nearly full disks", "",
+            ArgumentRule.none("pruned command takes no arguments"), PRUNED.flags(),
+            in -> PRUNED.show(in, () -> in.images().listPruned(ListPrunedRequest.getDefaultInstance()).getImagesList())));
   }
 
   private static String name(StoredImage image) {

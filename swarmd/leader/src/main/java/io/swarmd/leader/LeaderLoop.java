@@ -24,6 +24,8 @@ import io.swarmd.orchestrator.dependency.SecretAndConfigRotation;
 import io.swarmd.orchestrator.door.DoorService;
 import io.swarmd.orchestrator.enforcer.ConstraintEnforcer;
 import io.swarmd.orchestrator.enforcer.VolumeEnforcer;
+import io.swarmd.orchestrator.image.ImagePruning;
+import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.orchestrator.reaper.TaskReaper;
 import io.swarmd.orchestrator.rollout.Rollouts;
 import io.swarmd.orchestrator.scaling.Scaler;
@@ -81,10 +83,11 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
    * @param use what tasks use, as their nodes have reported it
    * @param requests what tasks have counted, for updates that go by their share of errors
    * @param hosts make the certificates of routes
+   * @param images lists and removes the images of nodes
    */
   public record Settings(SecureRandom secrets, Duration networkKeyPeriod, CertificateIssuer.Source issuers,
       ExternalAuthorities authorities, AllocatorSettings allocation, DriverControllers drivers, TaskCommands commands,
-      TaskUse use, RequestCounts requests, HostAuthorities hosts) {}
+      TaskUse use, RequestCounts requests, HostAuthorities hosts, ImagesOnNodes images) {}
 
   /**
    * All control loops of the leader. A new one is added here: managers and the simulation run this list.
@@ -116,6 +119,7 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
         new LeaderLoop("constraint-enforcer", shared, ConstraintEnforcer::new),
         new LeaderLoop("volumes", shared, () -> new VolumeLoop(settings.drivers())),
         new LeaderLoop("volume-enforcer", shared, VolumeEnforcer::new),
+        new LeaderLoop("image-pruning", shared, () -> new ImagePruning(settings.images()), Release.FOURTH),
         // These two act only on routes, which cannot be stored beside older managers.
         new LeaderLoop("doors", shared, () -> new DoorService(shared.random())),
         new LeaderLoop("route-certificates", shared, () -> new CertificateLoop(settings.hosts())),

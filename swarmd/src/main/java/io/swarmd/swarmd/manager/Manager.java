@@ -38,6 +38,7 @@ import io.swarmd.identity.transport.RemoteApi;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Metrics;
+import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.proto.AuditReporter;
 import io.swarmd.raftstore.RaftLog;
 import io.swarmd.raftstore.RaftSettings;
@@ -149,7 +150,8 @@ public final class Manager implements AutoCloseable {
           new ClusterInitializer(environment, store, settings.directory().certificates(), self, settings.cluster(),
               settings.availability()),
           Stream.concat(connections.leaderParts(store).stream(),
-              parts.leaderParts(connections::callDriver, connections.rpc::exec).stream()).toList()));
+              parts.leaderParts(connections::callDriver, connections.rpc::exec,
+                  new ImagesOnNodes(connections.images::list, connections.images::remove)).stream()).toList()));
       Authorization gate = Authorization.remote(() -> identity.current().organization(), this::isRemoved);
       remote = serveRemote(settings, gate);
       undo.keep(remote::shutdownNow);

@@ -45,6 +45,7 @@ import io.swarmd.membership.role.RoleManager;
 import io.swarmd.membership.service.ChannelHealthProbe;
 import io.swarmd.membership.service.RaftMembershipService;
 import io.swarmd.membership.service.RaftService;
+import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.orchestrator.schedule.TaskCommands;
 import io.swarmd.raftstore.backup.BackupService;
 import io.swarmd.scheduler.waiting.CapacityService;
@@ -172,11 +173,11 @@ final class ManagerParts implements AutoCloseable {
   }
 
   /** @param drivers make cluster volumes */
-  List<Leadership.Part> leaderParts(DriverControllers drivers, TaskCommands commands) {
+  List<Leadership.Part> leaderParts(DriverControllers drivers, TaskCommands commands, ImagesOnNodes images) {
     List<Leadership.Part> parts = new ArrayList<>();
     LeaderLoop.Settings settings = new LeaderLoop.Settings(
         new SecureRandom(), KEY_PERIOD, CertificateIssuer.Source.KEY, externals, self.allocation(),
-        drivers.whileLeading(store), commands, usage, usage.requests(), new AcmeAuthorities());
+        drivers.whileLeading(store), commands, usage, usage.requests(), new AcmeAuthorities(), images);
     for (LeaderLoop loop : LeaderLoop.all(environment, together, group, settings)) {
       parts.add(new Leadership.Part(loop.name(), term -> loop.start(store, term, metrics)::run));
     }

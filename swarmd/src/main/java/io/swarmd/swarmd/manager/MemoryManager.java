@@ -15,6 +15,7 @@ import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.Metrics;
+import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.orchestrator.schedule.TaskCommands;
 import io.swarmd.store.ReplicatedLog;
 import io.swarmd.store.Store;
@@ -75,7 +76,8 @@ public final class MemoryManager implements AutoCloseable {
       parts = undo.keep(new ManagerParts(environment, loops, Metrics.NONE, store, place.group(), store::readBarrier,
           new ManagerParts.Self(identity, new HostAndPort("127.0.0.1", 0), AllocatorSettings.DEFAULTS,
               NodeCertificateService.LATE_RENEWAL)));
-      List<Leadership.Part> leading = new ArrayList<>(parts.leaderParts(DriverControllers.NONE, TaskCommands.NONE));
+      List<Leadership.Part> leading = new ArrayList<>(
+          parts.leaderParts(DriverControllers.NONE, TaskCommands.NONE, ImagesOnNodes.NONE));
       leading.add(new Leadership.Part("news", term -> {
         leads.run();
         return () -> {};

@@ -16,6 +16,7 @@ import io.swarmd.model.container.NodeDevices;
 import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.model.engine.EngineApi;
 import io.swarmd.model.files.PackedFiles;
+import io.swarmd.model.image.PruneRecord;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.log.PastTasks;
@@ -145,6 +146,8 @@ public final class KnownLabels {
       new Label(VolumeNames.LABEL, Target.VOLUME, SWITCH,
           "`false` gives a local volume no [home](../services/local-volumes.md): its tasks start on any node"),
       new Label(RELAY, Target.NODE, SWITCH, "forwards encrypted traffic between nodes that cannot reach each other"),
+      new Label(PruneRecord.LABEL, Target.NODE, SWITCH,
+          "`false` keeps [old images](../services/images.md#when-a-disk-fills) when its disk fills; on the cluster, for all nodes"),
       new Label(RegistryLogin.LABEL, Target.SECRET, "`ghcr.io`", "makes the secret the swarm's login for this registry"),
 
       new Label(TargetSecrets.LABEL, Target.SECRET, "", "marks the internal secret of a backup target"),
@@ -156,6 +159,7 @@ public final class KnownLabels {
       reported(NetworkLabels.IPV6, "`none` if its kernel lacks IPv6"),
       reported(NetworkLabels.ADDRESS, "its data path address"),
       reported(DiskLabels.FREE, "its free disk space"),
+      reported(DiskLabels.USED, "how full its disk is, from 85% on"),
       reported(DiskLabels.FULL, "why it has no disk space for new tasks"),
       reported(EngineApi.LABEL, "the API version of its Engine"),
       reported(NodeRequirement.RUNTIMES, "the runtimes of its Engine"),

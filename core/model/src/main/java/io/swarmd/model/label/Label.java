@@ -19,7 +19,7 @@ public final class Label {
 
   /** The object that a label belongs on. */
   public enum Target {
-    SERVICE, CONTAINER, TASK, NODE, ENGINE, NETWORK, VOLUME, SECRET, CONFIG, RESOURCE
+    SERVICE, CONTAINER, TASK, NODE, ENGINE, NETWORK, VOLUME, SECRET, CONFIG, RESOURCE, CLUSTER
   }
 
   /** Whether members of teams may set a label. {@code MemberLabels} has a rule for each one that is checked. */

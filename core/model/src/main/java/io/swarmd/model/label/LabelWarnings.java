@@ -2,6 +2,7 @@ package io.swarmd.model.label;
 
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.image.PruneRecord;
 import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.text.ClosestWord;
@@ -58,7 +59,7 @@ public final class LabelWarnings {
       return Optional.of(" is unknown and has no effect" + suggestion(target, withPrefix(name), ownFirst));
     }
     Label label = found.get();
-    if (label.target() != target) {
+    if (label.target() != target && !(target == Target.CLUSTER && name.equals(PruneRecord.LABEL))) {
       return Optional.of(" has no effect on a " + word(target) + ": "
           + (label.isSetByUsers() ? "set it on " + place(label) : "only swarmd sets it"));
     }

@@ -32,6 +32,7 @@ import io.swarmd.simulation.network.Network;
 import io.swarmd.simulation.network.SimulatedConnections;
 import io.swarmd.simulation.observe.Observer;
 import io.swarmd.simulation.storage.Disks;
+import io.swarmd.simulation.storage.SimulatedImages;
 import io.swarmd.store.Table;
 import io.swarmd.store.group.ManagerGroup.Member;
 import io.swarmd.store.local.LocalStore;
@@ -69,6 +70,7 @@ public class Cluster implements Managers {
   private final SimulatedAcme acme;
   private final SimulatedGroup group;
   private final Disks disks;
+  private final SimulatedImages images;
   private final List<SimulatedManager> managers = new ArrayList<>();
   private final List<SimulatedWorker> workers = new ArrayList<>();
   /** When the last leader crashed. Elections forced by the simulation do not change it. */
@@ -83,12 +85,13 @@ public class Cluster implements Managers {
     this.network = new Network(environment);
     this.acme = new SimulatedAcme(environment);
     this.group = new SimulatedGroup(environment, managerCount, faults);
+    this.images = new SimulatedImages(environment, network);
     this.disks = new Disks(environment, observer, this::isMember);
     for (int i = 0; i < managerCount; i++) {
       Members members = new Members(i + 1, this::members, () -> ledUntil);
       String place = SimulatedManager.place(i);
       managers.add(new SimulatedManager(
-          environment, group, i, members, (node, call) -> callDriver(place, node, call), acme, observer));
+          environment, group, i, members, (node, call) -> callDriver(place, node, call), acme, images.from(place), observer));
     }
   }
 
@@ -237,6 +240,10 @@ public class Cluster implements Managers {
 
   public Network network() {
     return network;
+  }
+
+  public SimulatedImages images() {
+    return images;
   }
 
   public Disks disks() {

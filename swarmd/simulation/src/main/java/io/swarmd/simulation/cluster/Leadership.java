@@ -11,6 +11,7 @@ import io.swarmd.identity.external.ExternalAuthorities;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SharedLoop;
+import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.simulation.certificate.SimulatedIssuer;
 import io.swarmd.simulation.machine.ProcessEnvironment;
 import io.swarmd.simulation.observe.Observer;
@@ -37,7 +38,7 @@ final class Leadership {
   private Optional<Dispatcher> dispatcher = Optional.empty();
 
   Leadership(ProcessEnvironment environment, Store store, ManagerGroup group, String nodeId, DriverControllers drivers,
-      HostAuthorities hosts, UsageTracker usage, Observer observer) {
+      HostAuthorities hosts, ImagesOnNodes images, UsageTracker usage, Observer observer) {
     this.environment = environment;
     this.store = store;
     this.group = group;
@@ -46,7 +47,7 @@ final class Leadership {
     this.loops = LeaderLoop.all(environment, new SharedLoop(environment, "loops"), group, new LeaderLoop.Settings(
         new Secrets(environment.random()), NetworkKeyRotation.PERIOD, SimulatedIssuer::of,
         ExternalAuthorities.unreachable(), AllocatorSettings.DEFAULTS,
-        drivers.whileLeading(store), this::runCommand, usage, usage.requests(), hosts));
+        drivers.whileLeading(store), this::runCommand, usage, usage.requests(), hosts, images));
     store.onLeadership(environment.newLoop("leadership"), this::changed);
   }
 

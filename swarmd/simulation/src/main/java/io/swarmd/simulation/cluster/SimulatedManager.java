@@ -16,6 +16,7 @@ import io.swarmd.dispatcher.usage.UsageTracker;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.simulation.machine.ProcessEnvironment;
 import io.swarmd.simulation.observe.Observer;
 import io.swarmd.store.group.ManagerGroup;
@@ -40,6 +41,7 @@ public final class SimulatedManager {
   private final ManagerGroup members;
   private final DriverControllers drivers;
   private final HostAuthorities hosts;
+  private final ImagesOnNodes images;
   private final Observer observer;
   private Duration clockShift = Duration.ZERO;
   private Optional<Running> running = Optional.empty();
@@ -49,13 +51,14 @@ public final class SimulatedManager {
       NetworkFeed networks, NodeCertificateService certificates, UsageTracker usage) {}
 
   SimulatedManager(SimulatedEnvironment machine, SimulatedGroup group, int member, ManagerGroup members,
-      DriverControllers drivers, HostAuthorities hosts, Observer observer) {
+      DriverControllers drivers, HostAuthorities hosts, ImagesOnNodes images, Observer observer) {
     this.machine = machine;
     this.group = group;
     this.member = member;
     this.members = members;
     this.drivers = drivers;
     this.hosts = hosts;
+    this.images = images;
     this.observer = observer;
   }
 
@@ -79,7 +82,7 @@ public final class SimulatedManager {
     ProcessEnvironment process = new ProcessEnvironment(machine, clockShift);
     LocalStore store = LocalStore.start(process, group.log(member), Metrics.NONE);
     UsageTracker usage = new UsageTracker(process, store);
-    Leadership leadership = new Leadership(process, store, members, place(), drivers, hosts, usage, observer);
+    Leadership leadership = new Leadership(process, store, members, place(), drivers, hosts, images, usage, observer);
     ControlService control =
         new ControlService(process, observer.storeOf("control-api", store), members, Runnable::run);
     NetworkFeed networks = new NetworkFeed(process, store, NetworkLimits.standard());

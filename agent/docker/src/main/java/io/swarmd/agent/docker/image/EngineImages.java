@@ -2,6 +2,7 @@ package io.swarmd.agent.docker.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.swarmd.agent.docker.engine.Engine;
+import io.swarmd.agent.docker.engine.EngineInfo;
 import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.images.Blob;
 import io.swarmd.images.Manifest;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -100,6 +102,17 @@ final class EngineImages {
     boolean isOnlyBuilt = !origin.path("Build").isEmpty() && origin.path("Pull").isEmpty();
     return !isOnlyBuilt && registryNames(image).stream().anyMatch(name ->
         reference.startsWith("sha256:") || ImageName.of(name).isOfRepository(ImageName.of(reference)));
+  }
+
+  /**
+   * Says of listed images whether the Engine is sure that a registry has them. Podman and the containerd image store give digests
+   * to what they build too, and other nodes pass those on.
+   */
+  Predicate<JsonNode> inRegistry() {
+    return EngineInfo.isPodman(engine) ? _ -> false : image -> image.path("RepoDigests").valueStream().map(JsonNode::asText)
+        .anyMatch(name -> !name.startsWith("<none>") && !PassingName.isOne(name))
+        && (!image.has("Descriptor") || inspect(id(image)).stream().flatMap(whole -> whole.at("/Identity/Pull").valueStream())
+            .anyMatch(pull -> !PassingName.isOne(pull.path("Repository").asText())));
   }
 
   /** True for the containerd image store before API 1.53. */

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Answers the managers' requests for local images. */
 final class ImageRequestHandler implements OfferedImages {
@@ -132,7 +133,9 @@ final class ImageRequestHandler implements OfferedImages {
   private NodeImages list() {
     Set<String> used = images.used();
     NodeImages.Builder list = NodeImages.newBuilder();
-    images.all().forEach(image -> list.addImages(stored(image).setInUse(used.contains(EngineImages.id(image)))));
+    Predicate<JsonNode> inRegistry = images.inRegistry();
+    images.all().forEach(image -> list.addImages(
+        stored(image).setInUse(used.contains(EngineImages.id(image))).setInRegistry(inRegistry.test(image))));
     return list.build();
   }
 

@@ -1,7 +1,10 @@
-package io.swarmd.dispatcher.image;
+package io.swarmd.store.image;
 
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.api.v1.StoredImage;
+import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.image.ImageName;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
@@ -15,11 +18,22 @@ import java.util.stream.Stream;
  *
  * @param names of needed images, without digests
  */
-record UnneededImages(Set<ImageName> names, Set<String> digests) {
+public record UnneededImages(Set<ImageName> names, Set<String> digests) {
 
-  static UnneededImages of(StoreView view) {
-    Stream<String> services = view.all(Table.SERVICE).stream().flatMap(service ->
-        Stream.of(service.getSpec(), service.getPreviousSpec())).map(spec -> spec.getTask().getContainer().getImage());
+  /** For a user who asks: a service needs what it has, and what it had before its last update. */
+  public static UnneededImages of(StoreView view) {
+    return of(view, Stream.empty());
+  }
+
+  /** For removals that nobody has asked for: a service also needs every version that {@code rollback --to} brings back. */
+  public static UnneededImages ofAllVersions(StoreView view) {
+    return of(view, view.all(Table.SERVICE).stream().flatMap(service ->
+        ServiceHistory.of(service, view.get(Table.RESOURCE, service.getId())).stream()).map(ServiceVersion::getSpec));
+  }
+
+  private static UnneededImages of(StoreView view, Stream<ServiceSpec> versions) {
+    Stream<String> services = Stream.concat(versions, view.all(Table.SERVICE).stream().flatMap(service ->
+        Stream.of(service.getSpec(), service.getPreviousSpec()))).map(spec -> spec.getTask().getContainer().getImage());
     Stream<String> tasks = view.all(Table.TASK).stream().filter(task -> !TaskStates.terminal(task)).map(UnneededImages::image);
     Set<ImageName> names = new HashSet<>();
     Set<String> digests = new HashSet<>();
@@ -38,7 +52,7 @@ record UnneededImages(Set<ImageName> names, Set<String> digests) {
    * Whether an image may go. One without a name whose digest its node does not know stays: it may be what a service had before a
    * tag was built anew.
    */
-  boolean has(StoredImage image) {
+  public boolean has(StoredImage image) {
     boolean isUnknown = image.getNamesCount() == 0 && image.getDigestsCount() == 0;
     return !image.getInUse() && !isUnknown && image.getDigestsList().stream().noneMatch(digests::contains)
         && image.getNamesList().stream().map(ImageName::of)

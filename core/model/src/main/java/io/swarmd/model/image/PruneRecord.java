@@ -1,0 +1,60 @@
+package io.swarmd.model.image;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.swarmd.api.Annotations;
+import io.swarmd.api.Extension;
+import io.swarmd.api.Resource;
+import io.swarmd.api.v1.PrunedImage;
+import io.swarmd.api.v1.PrunedImages;
+import io.swarmd.model.time.WireTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** The resource that says which images the leader has removed from nodes by itself (dispatch sheet, 13.6). Pure. */
+public final class PruneRecord {
+
+  /** On a node or the cluster, {@code false} keeps all images. */
+  public static final String LABEL = "swarmd.prune-images";
+
+  /** Of the resource, and its kind. */
+  public static final String ID = "swarmd.pruned-images";
+  public static final Extension EXTENSION = Extension.newBuilder().setId(ID).setAnnotations(Annotations.newBuilder().setName(ID))
+      .setDescription("Images that were removed from nodes with full disks, kept by managers").build();
+
+  private static final int KEPT = 200;
+  /** Far longer than a node works on a removal. */
+  private static final Duration MAY_STILL_GO = Duration.ofHours(1);
+
+  private PruneRecord() {}
+
+  /** A value that is not understood removes nothing. */
+  public static boolean isAllowedBy(Annotations nodeOrCluster) {
+    return nodeOrCluster.getLabelsOrDefault(LABEL, "true").equalsIgnoreCase("true");
+  }
+
+  /** The oldest removal first. */
+  public static List<PrunedImage> read(Optional<Resource> stored) {
+    try {
+      return stored.isEmpty() ? List.of() : stored.get().getPayload().unpack(PrunedImages.class).getImagesList();
+    } catch (InvalidProtocolBufferException changedByUsers) {
+      return List.of();
+    }
+  }
+
+  /** Whether a node that still lists the image may be removing it. */
+  public static boolean mayStillGo(PrunedImage image, Instant now) {
+    return !image.getConfirmed() && now.isBefore(WireTime.instant(image.getAt()).plus(MAY_STILL_GO));
+  }
+
+  /** The resource to store, without the oldest removals. */
+  public static Resource with(List<PrunedImage> images, Optional<Resource> stored, Instant now) {
+    PrunedImages kept = PrunedImages.newBuilder().addAllImages(IntStream.range(0, images.size())
+        .filter(at -> at >= images.size() - KEPT || mayStillGo(images.get(at), now)).mapToObj(images::get).toList()).build();
+    return stored.map(Resource::toBuilder).orElseGet(() -> Resource.newBuilder().setId(ID).setKind(ID)
+        .setAnnotations(Annotations.newBuilder().setName(ID))).setPayload(Any.pack(kept)).build();
+  }
+}

@@ -1,0 +1,2 @@
+/** Finds the images that a swarm no longer needs. */
+package io.swarmd.store.image;

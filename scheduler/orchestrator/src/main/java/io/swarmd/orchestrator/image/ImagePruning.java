@@ -1,0 +1,208 @@
+package io.swarmd.orchestrator.image;
+
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeStatus;
+import io.swarmd.api.Resource;
+import io.swarmd.api.v1.NodeImages;
+import io.swarmd.api.v1.PrunedImage;
+import io.swarmd.model.image.PruneRecord;
+import io.swarmd.model.node.DiskLabels;
+import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.store.Change;
+import io.swarmd.store.Interest;
+import io.swarmd.store.Outcome;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.Unit;
+import io.swarmd.store.control.Reconciler;
+import io.swarmd.store.image.UnneededImages;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes old images from nodes whose disks are nearly full (dispatch sheet, 13.6). It has one key, since what one node loses
+ * decides what another has to keep.
+ *
+ * <p>A round lists the images of all nodes, stores its choice, and only then has the nodes remove. That write names the version
+ * of the record from before the lists. So no round, also of another leader, counts on a copy that is about to go.
+ */
+public final class ImagePruning extends Reconciler<String> {
+
+  private static final Logger log = LoggerFactory.getLogger(ImagePruning.class);
+  private static final String KEY = PruneRecord.ID;
+  /** Between rounds while a disk stays full. */
+  private static final Duration PAUSE = Duration.ofMinutes(10);
+
+  /** @param before the record when the nodes were asked */
+  private record Lists(Optional<Resource> before, CompletableFuture<List<NodeImages>> answer) {}
+
+  private record Removal(List<PrunedImage> asked, CompletableFuture<NodeImages> answer) {}
+
+  private final ImagesOnNodes nodes;
+  /** By id, how full the nodes are that may be cleared. */
+  private final Map<String, String> full = new HashMap<>();
+  private final List<Removal> removals = new ArrayList<>();
+  private Optional<Lists> lists = Optional.empty();
+  /** What is being stored as about to go. */
+  private List<PrunedImage> claimed = List.of();
+  private Instant nextRound = Instant.MIN;
+  private Runnable wake = () -> { };
+
+  public ImagePruning(ImagesOnNodes nodes) {
+    this.nodes = nodes;
+  }
+
+  @Override
+  public String name() {
+    return "image-pruning";
+  }
+
+  @Override
+  public Interest interest() {
+    return Interest.in(Table.NODE, Table.CLUSTER).lookingUp(Table.SERVICE, Table.TASK, Table.RESOURCE, Table.EXTENSION);
+  }
+
+  @Override
+  public boolean isWokenBy(Change<?> change, StoreView after) {
+    return change.table() == Table.CLUSTER || change.wasOrIs(Node.class, node -> use(node).isPresent());
+  }
+
+  @Override
+  public void wakeBy(Runnable waker) {
+    wake = waker;
+  }
+
+  /** How full the node's disk is, if it is to be cleared. */
+  private static Optional<String> use(Node node) {
+    return Optional.ofNullable(node.getDescription().getEngine().getLabelsMap().get(DiskLabels.USED))
+        .filter(_ -> node.getStatus().getState() == NodeStatus.State.READY && !NetworkCarrier.runsProcesses(node.getDescription())
+            && PruneRecord.isAllowedBy(node.getSpec().getAnnotations()));
+  }
+
+  @Override
+  protected void restart(StoreView view, Instant now) {
+    full.clear();
+    claimed = List.of();
+    super.restart(view, now);
+  }
+
+  @Override
+  protected void changed(Change<?> change, StoreView after, Instant now) {
+    if (change.table() == Table.NODE) {
+      Optional<String> use = after.get(Table.NODE, change.id()).flatMap(ImagePruning::use);
+      if (use.isEmpty()) {
+        full.remove(change.id());
+      } else if (!use.get().equals(full.put(change.id(), use.get()))) {
+        nextRound = now;
+      }
+    }
+    enqueue(KEY);
+  }
+
+  @Override
+  protected void woken(StoreView view, Instant now) {
+    enqueue(KEY);
+  }
+
+  @Override
+  protected void reconcile(String key, StoreView view, Instant now) {
+    Optional<Resource> stored = view.get(Table.RESOURCE, PruneRecord.ID);
+    List<PrunedImage> recorded = PruneRecord.read(stored);
+    List<Removal> ended = removals.stream().filter(removal -> removal.answer.isDone()).toList();
+    List<PrunedImage> confirmed = confirmed(recorded, ended);
+    if (!confirmed.equals(recorded)) {
+      store(confirmed, stored, view, now);
+      return;
+    }
+    removals.removeAll(ended);
+    if (full.isEmpty()
+        || !view.all(Table.CLUSTER).stream().allMatch(cluster -> PruneRecord.isAllowedBy(cluster.getSpec().getAnnotations()))) {
+      lists = Optional.empty();
+      nextRound = now;
+    } else if (lists.isPresent()) {
+      lists.filter(asked -> asked.answer.isDone()).ifPresent(answered -> choose(answered, stored, view, now));
+    } else if (now.isBefore(nextRound)) {
+      enqueueAt(KEY, nextRound);
+    } else {
+      nextRound = now.plus(PAUSE);
+      lists = Optional.of(new Lists(stored, nodes.list().get().exceptionally(_ -> List.of())));
+      lists.get().answer.thenRun(wake);
+    }
+  }
+
+  private void choose(Lists answered, Optional<Resource> stored, StoreView view, Instant now) {
+    lists = Optional.empty();
+    List<PrunedImage> recorded = PruneRecord.read(stored);
+    if (!stored.equals(answered.before)) {
+      nextRound = now;
+    } else {
+      claimed = PruneChoice.of(answered.answer.join(), full.keySet(), UnneededImages.ofAllVersions(view), recorded, now);
+    }
+    if (claimed.isEmpty()) {
+      enqueueAt(KEY, nextRound);
+    } else {
+      store(Stream.concat(recorded.stream(), claimed.stream()).toList(), stored, view, now);
+    }
+  }
+
+  private void store(List<PrunedImage> images, Optional<Resource> stored, StoreView view, Instant now) {
+    write(KEY, new Unit(KEY, Unit.storing(PruneRecord.with(images, stored, now), PruneRecord.EXTENSION, view)));
+  }
+
+  /** Marks what went, and drops what a node has kept. After an error it stays unknown. */
+  private static List<PrunedImage> confirmed(List<PrunedImage> recorded, List<Removal> ended) {
+    List<PrunedImage> after = new ArrayList<>(recorded);
+    for (Removal removal : ended) {
+      NodeImages gone = removal.answer.join();
+      for (PrunedImage asked : removal.asked) {
+        if (gone.getImagesList().stream().anyMatch(image -> image.getId().equals(asked.getImage().getId()))) {
+          Collections.replaceAll(after, asked, asked.toBuilder().setConfirmed(true).build());
+        } else if (gone.getError().isEmpty()) {
+          after.remove(asked);
+        }
+      }
+    }
+    return after;
+  }
+
+  @Override
+  protected void settled(String key, Outcome outcome, Instant now) {
+    if (outcome instanceof Outcome.Committed) {
+      claimed.stream().collect(Collectors.groupingBy(PrunedImage::getNodeId, TreeMap::new, Collectors.toList())).values()
+          .forEach(this::remove);
+      enqueue(KEY);
+    } else if (!claimed.isEmpty()) {
+      nextRound = now;
+    }
+    claimed = List.of();
+  }
+
+  private void remove(List<PrunedImage> ofOneNode) {
+    String node = ofOneNode.getFirst().getNodeName();
+    CompletableFuture<NodeImages> answer = nodes.remove().apply(NodeImages.newBuilder().setNodeName(node)
+            .setNodeId(ofOneNode.getFirst().getNodeId()).addAllImages(ofOneNode.stream().map(PrunedImage::getImage).toList())
+            .build())
+        .exceptionally(failure -> NodeImages.newBuilder().setError(failure.toString()).build());
+    removals.add(new Removal(ofOneNode, answer));
+    answer.thenAccept(gone -> {
+      if (!gone.getError().isEmpty()) {
+        log.warn("old images of node {} may not be removed: {}", node, gone.getError());
+      } else if (gone.getImagesCount() > 0) {
+        log.info("removed {} old images from node {}, whose disk is nearly full", gone.getImagesCount(), node);
+      }
+      wake.run();
+    });
+  }
+}

@@ -1,0 +1,68 @@
+package io.swarmd.simulation.storage;
+
+import io.swarmd.api.v1.NodeImages;
+import io.swarmd.api.v1.StoredImage;
+import io.swarmd.loop.Environment;
+import io.swarmd.loop.EventLoop;
+import io.swarmd.orchestrator.image.ImagesOnNodes;
+import io.swarmd.simulation.network.Network;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The images on all machines. A removal takes time, and goes on when the manager that asked for it is gone. */
+public final class SimulatedImages {
+
+  private static final Duration LIST_LIMIT = Duration.ofSeconds(10);
+  private static final Duration REMOVAL = Duration.ofSeconds(30);
+  private static final Duration REMOVAL_LIMIT = Duration.ofMinutes(10);
+
+  private final EventLoop loop;
+  private final Network network;
+  private final Map<String, List<StoredImage>> machines = new TreeMap<>();
+
+  public SimulatedImages(Environment environment, Network network) {
+    this.loop = environment.newLoop("images");
+    this.network = network;
+  }
+
+  /** The images of a machine, to read and to change. */
+  public List<StoredImage> on(String nodeId) {
+    return machines.computeIfAbsent(nodeId, _ -> new ArrayList<>());
+  }
+
+  /** How a manager reaches them. */
+  public ImagesOnNodes from(String manager) {
+    return new ImagesOnNodes(() -> list(manager),
+        chosen -> ask(manager, chosen.getNodeId(), REMOVAL_LIMIT, () -> remove(chosen)));
+  }
+
+  private CompletableFuture<List<NodeImages>> list(String manager) {
+    List<CompletableFuture<NodeImages>> lists = machines.keySet().stream().map(node -> ask(manager, node, LIST_LIMIT,
+        () -> CompletableFuture.completedFuture(of(node).addAllImages(on(node)).build()))).toList();
+    return CompletableFuture.allOf(lists.toArray(CompletableFuture[]::new))
+        .thenApply(_ -> lists.stream().map(CompletableFuture::join).toList());
+  }
+
+  private CompletableFuture<NodeImages> remove(NodeImages chosen) {
+    CompletableFuture<NodeImages> answer = new CompletableFuture<>();
+    loop.schedule(REMOVAL, () -> answer.complete(of(chosen.getNodeId()).addAllImages(chosen.getImagesList().stream()
+        .filter(image -> on(chosen.getNodeId()).removeIf(here -> here.getId().equals(image.getId()))).toList()).build()));
+    return answer;
+  }
+
+  private CompletableFuture<NodeImages> ask(String manager, String node, Duration limit,
+      Supplier<CompletableFuture<NodeImages>> work) {
+    CompletableFuture<NodeImages> answer = network.call(manager, node, work);
+    loop.schedule(limit, () -> answer.complete(of(node).setError("the node did not answer").build()));
+    return answer;
+  }
+
+  private static NodeImages.Builder of(String node) {
+    return NodeImages.newBuilder().setNodeId(node).setNodeName(node);
+  }
+}
