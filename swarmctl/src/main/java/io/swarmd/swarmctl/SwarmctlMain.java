@@ -5,6 +5,7 @@ import io.swarmd.swarmctl.access.AccessCommands;
 import io.swarmd.swarmctl.audit.AuditCommand;
 import io.swarmd.swarmctl.backup.BackupCommands;
 import io.swarmd.swarmctl.cluster.ClusterCommands;
+import io.swarmd.swarmctl.cluster.WebhookCommands;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Catalogue;
 import io.swarmd.swarmctl.command.Command;
@@ -92,7 +93,7 @@ public final class SwarmctlMain {
             RegistryCommands.group(), DependencyCommands.secrets(), VolumeCommands.group()),
         Section.of("The swarm itself", AccessCommands.group(), AuditCommand.command(), BackupCommands.group(),
             ClusterCommands.group(), NodeCommands.group(), HealthCommand.command(),
-            WatchCommand.command()),
+            WatchCommand.command(), WebhookCommands.group()),
         Section.of("Objects of programs around it", ExtensionCommands.group(), DependencyCommands.resources()),
         Section.of("This program", LoginCommands.login(), LoginCommands.logout(), CompletionCommands.group(),
             Help.command(whole), VERSION)),

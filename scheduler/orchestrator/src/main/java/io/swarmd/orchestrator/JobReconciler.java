@@ -7,6 +7,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.restart.RestartRule;
+import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
@@ -75,7 +76,7 @@ final class JobReconciler {
       }
     }
     List<Long> open = tally.open(job.getSpec().getReplicatedJob());
-    if (open.isEmpty()) {
+    if (open.isEmpty() || TimeLimit.isExceeded(job)) {
       return;
     }
     TaskTemplate template = maker.template(job, view, now);
@@ -106,9 +107,13 @@ final class JobReconciler {
         List.of());
   }
 
-  /** A run by a schedule loses its restart policy when the service is updated, while its tasks still have theirs. */
+  /**
+   * A run that has timed out gets no more attempts. A run by a schedule loses its restart policy when the service is updated,
+   * while its tasks still have theirs.
+   */
   private static boolean retriesNothing(Service job) {
-    return job.getScheduledRuns().hasRun() && RestartRule.of(job.getSpec().getTask()).condition() == RestartCondition.NONE;
+    return TimeLimit.isExceeded(job)
+        || job.getScheduledRuns().hasRun() && RestartRule.of(job.getSpec().getTask()).condition() == RestartCondition.NONE;
   }
 
   private static List<Task> waitingRetries(Service job, Collection<Task> tasks) {
@@ -136,7 +141,7 @@ final class JobReconciler {
         task -> mayRestart(job, task), this::waiting);
     List<Unit.Write> writes = removal(job, plan.remove());
     writes.addAll(Writes.desire(plan.shutDown(), TaskState.SHUTDOWN));
-    if (retriesNothing(job) && !plan.create()) {
+    if (retriesNothing(job) && (!plan.create() || TimeLimit.isExceeded(job))) {
       writes.addAll(Writes.desire(plan(job, tasks, view).shutDown().stream()
           .filter(task -> !plan.shutDown().contains(task) && !plan.remove().contains(task)).toList(), TaskState.SHUTDOWN));
       launch(job, slot, writes, List.of(), view, now);

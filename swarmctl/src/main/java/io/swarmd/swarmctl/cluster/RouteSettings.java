@@ -46,17 +46,22 @@ final class RouteSettings {
       settings.addRoutePorts(Integer.parseInt(port));
     }
     if (!word(in, CA).isEmpty()) {
-      settings.setAcmeCaBytes(FileArgument.of(in, CA).read(text -> {
-        byte[] certificates = CertificateText.require(text);
-        if (certificates.length == 0) {
-          throw new IllegalArgumentException("holds no certificate in PEM form");
-        }
-        return ByteString.copyFrom(certificates);
-      }));
+      settings.setAcmeCaBytes(certificates(in, CA));
     }
     var _ = LeaderRelease.call(in, Need.ROUTES, () -> in.routes()
         .updateDoorSettings(UpdateDoorSettingsRequest.newBuilder().setSettings(settings).addAllFields(fields)
             .build()));
+  }
+
+  /** Reads the file that the flag names. */
+  static ByteString certificates(Invocation in, Flag file) {
+    return FileArgument.of(in, file).read(text -> {
+      byte[] certificates = CertificateText.require(text);
+      if (certificates.length == 0) {
+        throw new IllegalArgumentException("holds no certificate in PEM form");
+      }
+      return ByteString.copyFrom(certificates);
+    });
   }
 
   private static String word(Invocation in, Flag flag) {

@@ -13,6 +13,7 @@ import io.swarmd.api.v1.BackupTargetsGrpc;
 import io.swarmd.api.v1.CapacityGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.LocalVolumesGrpc;
+import io.swarmd.api.v1.ProblemsGrpc;
 import io.swarmd.api.v1.RoutesGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.UsageGrpc;
@@ -87,6 +88,10 @@ public record CommandContext(InputStream in, PrintStream out, PrintStream err, F
 
   BackupTargetsGrpc.BackupTargetsBlockingStub backupTargets(String socket) {
     return BackupTargetsGrpc.newBlockingStub(connect.apply(socket));
+  }
+
+  ProblemsGrpc.ProblemsBlockingStub problems(String socket) {
+    return ProblemsGrpc.newBlockingStub(connect.apply(socket));
   }
 
   RoutesGrpc.RoutesBlockingStub routes(String socket) {

@@ -14,6 +14,7 @@ import io.swarmd.api.v1.BackupTargetsGrpc;
 import io.swarmd.api.v1.CapacityGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.LocalVolumesGrpc;
+import io.swarmd.api.v1.ProblemsGrpc;
 import io.swarmd.api.v1.RoutesGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.UsageGrpc;
@@ -130,6 +131,10 @@ public final class Invocation {
   /** Managers of earlier releases do not have this service. */
   public RoutesGrpc.RoutesBlockingStub routes() {
     return session.routes(socket);
+  }
+
+  public ProblemsGrpc.ProblemsBlockingStub problems() {
+    return session.problems(socket);
   }
 
   /** Opens connections to tasks; only managers of swarmd have this service. Connects on first use. Thread-safe. */

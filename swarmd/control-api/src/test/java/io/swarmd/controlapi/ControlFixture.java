@@ -29,16 +29,19 @@ import io.swarmd.controlapi.access.AccessCheck;
 import io.swarmd.controlapi.access.AccessService;
 import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeHomesService;
+import io.swarmd.controlapi.problem.ProblemsService;
 import io.swarmd.controlapi.watch.WatchService;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.store.fixture.GivenGroup;
+import io.swarmd.store.problem.HiddenProblems;
 import io.swarmd.store.simulated.StoreFixture;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
@@ -67,6 +70,8 @@ final class ControlFixture implements AutoCloseable {
           .addService(new AccessService(environment, store.store(), managers, Runnable::run))
           .addService(new LocalVolumesService(environment, store.store(), managers, Runnable::run, this::askNodes))
           .addService(new VolumeHomesService(environment, store.store(), managers, Runnable::run, this::askNodes))
+          .addService(new ProblemsService(environment, store.store(), managers, Runnable::run, new HiddenProblems(route -> route),
+              (to, _, _) -> CompletableFuture.completedFuture(Optional.of("status 404").filter(_ -> to.getUrl().endsWith("404")))))
           .addService(new WatchService(environment, store.store()))
           .addService(streams.logs()).addService(streams.connections())
           .intercept(new AccessCheck(environment, store.store()))

@@ -15,6 +15,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Metrics;
 import io.swarmd.membership.machine.CoLocatedEngines;
+import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.release.Need;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.rollout.RequestCounts;
@@ -26,12 +27,14 @@ import io.swarmd.orchestrator.enforcer.ConstraintEnforcer;
 import io.swarmd.orchestrator.enforcer.VolumeEnforcer;
 import io.swarmd.orchestrator.image.ImagePruning;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
+import io.swarmd.orchestrator.problem.WebhookLoop;
 import io.swarmd.orchestrator.reaper.TaskReaper;
 import io.swarmd.orchestrator.rollout.Rollouts;
 import io.swarmd.orchestrator.scaling.Scaler;
 import io.swarmd.orchestrator.schedule.ExecJobs;
 import io.swarmd.orchestrator.schedule.Schedules;
 import io.swarmd.orchestrator.schedule.TaskCommands;
+import io.swarmd.orchestrator.schedule.TimeLimits;
 import io.swarmd.orchestrator.startorder.StartGate;
 import io.swarmd.orchestrator.sticky.SlotHomes;
 import io.swarmd.scheduler.Scheduler;
@@ -44,6 +47,7 @@ import io.swarmd.store.Subscription;
 import io.swarmd.store.Table;
 import io.swarmd.store.control.ControlLoopRunner;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.problem.HiddenProblems;
 import io.swarmd.store.release.UpgradeGate;
 import io.swarmd.volumes.DriverControllers;
 import io.swarmd.volumes.VolumeLoop;
@@ -84,10 +88,13 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
    * @param requests what tasks have counted, for updates that go by their share of errors
    * @param hosts make the certificates of routes
    * @param images lists and removes the images of nodes
+   * @param webhook sends messages about problems
+   * @param problems finds those of routes and backups
    */
   public record Settings(SecureRandom secrets, Duration networkKeyPeriod, CertificateIssuer.Source issuers,
       ExternalAuthorities authorities, AllocatorSettings allocation, DriverControllers drivers, TaskCommands commands,
-      TaskUse use, RequestCounts requests, HostAuthorities hosts, ImagesOnNodes images) {}
+      TaskUse use, RequestCounts requests, HostAuthorities hosts, ImagesOnNodes images,
+      Webhook.Sender webhook, HiddenProblems problems) {}
 
   /**
    * All control loops of the leader. A new one is added here: managers and the simulation run this list.
@@ -111,6 +118,7 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
         new LeaderLoop("rollouts", shared, () -> new Rollouts(settings.requests())),
         new LeaderLoop("task-reaper", shared, TaskReaper::new),
         new LeaderLoop("schedules", shared, Schedules::new, Release.THIRD),
+        new LeaderLoop("time-limits", shared, TimeLimits::new, Release.FOURTH),
         new LeaderLoop("exec-jobs", shared, () -> new ExecJobs(settings.commands()), Release.THIRD),
         new LeaderLoop("scaling", shared, () -> new Scaler(settings.use()), Release.THIRD),
         new LeaderLoop("start-gate", shared, StartGate::new),
@@ -123,6 +131,7 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
         // These two act only on routes, which cannot be stored beside older managers.
         new LeaderLoop("doors", shared, () -> new DoorService(shared.random())),
         new LeaderLoop("route-certificates", shared, () -> new CertificateLoop(settings.hosts())),
+        new LeaderLoop("webhook", shared, () -> new WebhookLoop(settings.webhook(), managers, settings.problems())),
         new LeaderLoop("engines-beside", shared, CoLocatedEngines::new, Release.SECOND));
   }
 

@@ -131,6 +131,9 @@ class SchedulesWhileManagersFailTest {
     ServiceSpec.Builder spec = ServiceSpec.newBuilder();
     spec.getAnnotationsBuilder().setName(name).putLabels("swarmd.schedule", schedule)
         .putLabels("swarmd.schedule.overlap", random.nextBoolean() ? "replace" : "skip");
+    if (name.endsWith("1")) {
+      spec.getAnnotationsBuilder().putLabels("swarmd.timeout", "15s");
+    }
     switch (random.nextInt(4)) {
       case 0 -> spec.getReplicatedBuilder().setReplicas(2);
       case 1 -> spec.getGlobalJobBuilder();

@@ -18,6 +18,7 @@ import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeHomesService;
 import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.controlapi.login.LoginService;
+import io.swarmd.controlapi.problem.ProblemsService;
 import io.swarmd.controlapi.route.RoutesService;
 import io.swarmd.controlapi.watch.WatchService;
 import io.swarmd.dispatcher.Dispatcher;
@@ -52,6 +53,7 @@ import io.swarmd.scheduler.waiting.CapacityService;
 import io.swarmd.scheduler.waiting.WaitingService;
 import io.swarmd.store.Store;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.problem.HiddenProblems;
 import io.swarmd.volumes.DriverControllers;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -138,6 +140,7 @@ final class ManagerParts implements AutoCloseable {
         new AccessService(lasting, store, group, workers),
         new RoutesService(lasting, store, group, workers, usage.doors()::addTo),
         new BackupTargetsService(lasting, store, group, workers),
+        new ProblemsService(lasting, store, group, workers, new HiddenProblems(usage.doors()::addTo), new HttpWebhook(workers)),
         watches,
         new LoginService(lasting, store, group, workers),
         new ResourceAllocatorService(lasting, store, group, workers),
@@ -177,7 +180,8 @@ final class ManagerParts implements AutoCloseable {
     List<Leadership.Part> parts = new ArrayList<>();
     LeaderLoop.Settings settings = new LeaderLoop.Settings(
         new SecureRandom(), KEY_PERIOD, CertificateIssuer.Source.KEY, externals, self.allocation(),
-        drivers.whileLeading(store), commands, usage, usage.requests(), new AcmeAuthorities(), images);
+        drivers.whileLeading(store), commands, usage, usage.requests(), new AcmeAuthorities(), images,
+        new HttpWebhook(workers), new HiddenProblems(usage.doors()::addTo));
     for (LeaderLoop loop : LeaderLoop.all(environment, together, group, settings)) {
       parts.add(new Leadership.Part(loop.name(), term -> loop.start(store, term, metrics)::run));
     }

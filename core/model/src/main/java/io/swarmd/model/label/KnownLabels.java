@@ -31,6 +31,7 @@ import io.swarmd.model.route.Route;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.scaling.ScalingTarget;
 import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.sticky.Sticky;
@@ -109,6 +110,8 @@ public final class KnownLabels {
       schedule(Schedule.ZONE, "`Europe/Berlin`", "time zone of the schedule"),
       schedule(Schedule.OVERLAP, "`skip`, `replace`", "what happens if the last run is still going"),
       schedule(Schedule.LATE, "`1h`", "how late a missed run may start"),
+      service(TimeLimit.LABEL, "`10m`", "fails a job's run that [takes longer](../services/schedules.md#time-limits)")
+          .members(FREE).since(Release.FOURTH, MANAGERS).validatedBy(TimeLimit::validate),
       service(Sticky.LABEL, "`true`, `move`, `false`", "keeps each slot [with its data](../services/sticky.md)")
           .members(CHECKED).since(THIRD, MANAGERS).unversioned().validatedBy(Sticky::validate),
       scaling(ScalingTarget.Kind.CPU.label(), "`70%`", "[scales the service](../services/scaling.md) to this CPU usage")

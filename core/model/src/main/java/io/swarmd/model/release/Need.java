@@ -19,6 +19,7 @@ import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.label.Label;
 import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.route.DoorSecrets;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.sticky.VolumeHome;
@@ -43,6 +44,7 @@ public record Need(Release release, String what) {
   /** An older leader would start tasks on any node. */
   public static final Need VOLUME_HOMES = new Need(Release.FOURTH, "a home for a volume");
 
+  public static final Need WEBHOOK = new Need(Release.FOURTH, "a webhook");
   public static final Need ROUTES = new Need(Release.FOURTH, "a setting for routes");
   public static final Need BACKUPS = new Need(Release.FOURTH, "a backup to a target");
 
@@ -60,6 +62,7 @@ public record Need(Release release, String what) {
           third("WireGuard for network " + network.getSpec().getAnnotations().getName());
       case Secret secret when DoorSecrets.is(secret) -> Optional.of(ROUTES);
       case Secret secret when TargetSecrets.is(secret) -> Optional.of(BACKUPS);
+      case Secret secret when secret.getId().startsWith(Webhook.PREFIX) -> Optional.of(WEBHOOK);
       case Secret secret when isLogin(secret) && !isLogin((Secret) before) ->
           third("registry login " + secret.getSpec().getAnnotations().getName());
       case Volume volume when !((Volume) before).hasSpec() ->

@@ -74,6 +74,7 @@ public record NewField(FieldDescriptor field, Release since, Meanwhile meanwhile
       write(VolumePublishStatus.getDescriptor(), "csi_node_id", THIRD),
 
       refuse(Task.getDescriptor(), "copy_mounts", FOURTH, "a move of volumes"),
+      refuse(Service.getDescriptor(), "limited_run", FOURTH, "a time limit"),
       write(NodeDescription.getDescriptor(), "release", FOURTH),
       write(NodeDescription.getDescriptor(), "version", FOURTH),
       write(OidcProvider.getDescriptor(), "client_secret", FOURTH),

@@ -38,6 +38,9 @@ public final class RouteHealth {
   /** Begins the problem of a route that doors do not have. */
   public static final String NOT_SERVED = "not served: ";
 
+  /** Begins the problem of a route whose service has no task. */
+  public static final String NO_TASK = "no task runs: ";
+
   /** Nobody renews a user's own certificate. */
   private static final Duration WARNING_BEFORE_END = Duration.ofDays(14);
 
@@ -131,7 +134,7 @@ public final class RouteHealth {
         .filter(task -> task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task) && isOnLiveNode(task)
             && TaskRole.of(service, task).getsTraffic()).count());
     if (status.getTasks() == 0) {
-      return Optional.of("no task runs: see \"docker service ps " + status.getServiceName() + "\"");
+      return Optional.of(NO_TASK + "see \"docker service ps " + status.getServiceName() + "\"");
     }
     String networkId = entry.networkIds().getFirst();
     return doors.stream().filter(this::isOpen).allMatch(door -> door.getNetworksList().stream()

@@ -5,6 +5,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.job.Iteration;
@@ -73,18 +74,18 @@ public final class Schedules extends Reconciler<String> {
     });
   }
 
-  /** A run has ended when its tasks have, and it will get no more. */
   private static LastRun lastRun(Service service, StoreView view) {
-    if (!service.getScheduledRuns().hasRun()) {
-      return LastRun.ENDED;
-    }
-    Service run = EffectiveService.of(service);
-    List<Task> tasks = view.find(Index.TASK_BY_SERVICE, service.getId()).stream().filter(Iteration.of(run)::counts).toList();
+    return service.getScheduledRuns().hasRun() ? progress(EffectiveService.of(service), view) : LastRun.ENDED;
+  }
+
+  /** A run has ended when its tasks have, and it will get no more. */
+  static LastRun progress(Service run, StoreView view) {
+    List<Task> tasks = view.find(Index.TASK_BY_SERVICE, run.getId()).stream().filter(Iteration.of(run)::counts).toList();
     List<Task> live = tasks.stream().filter(task -> TaskStates.wanted(task) && !TaskStates.completed(task)).toList();
     if (live.isEmpty()) {
       long begun = tasks.stream().mapToLong(Task::getSlot).distinct().count();
       return ServiceMode.of(run) == ServiceMode.REPLICATED_JOB && begun < run.getSpec().getReplicatedJob().getTotalCompletions()
-          ? LastRun.RUNNING : LastRun.ENDED;
+          && !TimeLimit.isExceeded(run) ? LastRun.RUNNING : LastRun.ENDED;
     }
     return live.stream().allMatch(Schedules::isStuck) ? LastRun.FAILING : LastRun.RUNNING;
   }

@@ -5,6 +5,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.schedule.EffectiveService;
+import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
@@ -76,7 +77,7 @@ public final class Writes {
     Service other = EffectiveService.of(after);
     return one.getWaitsForOthers() == other.getWaitsForOthers() && one.getSpecVersion().equals(other.getSpecVersion()) && one.getSpec().equals(other.getSpec())
         && one.getJobStatus().getJobIteration().equals(other.getJobStatus().getJobIteration())
-        && one.getRollout().equals(other.getRollout());
+        && one.getRollout().equals(other.getRollout()) && TimeLimit.isExceeded(one) == TimeLimit.isExceeded(other);
   }
 
   /** Keeps the version of the service that a change of its spec ends. They belong into the unit of the change. */

@@ -7,6 +7,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.WaitingTask;
+import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.ShownTask;
 import io.swarmd.model.task.TaskStates;
@@ -99,9 +100,11 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
     JobEnd end = JobEnd.of(job, current);
     long total = Replicas.completions(job, status) + (job.getSpec().hasGlobalJob() ? end.spent() : 0);
     // The status may have been read before the first task of a global job was made.
-    boolean begun = job.getSpec().hasReplicatedJob() || !current.isEmpty() && (total > 0 || !end.live());
+    boolean begun = !TimeLimit.isExceeded(job)
+        && (job.getSpec().hasReplicatedJob() || !current.isEmpty() && (total > 0 || !end.live()));
     return new ServiceProgress(true, status.getCompletedTasks(), total, begun && status.getCompletedTasks() == total,
-        UpdateState.UNKNOWN, obstacle, end.failure(job));
+        UpdateState.UNKNOWN, obstacle, TimeLimit.failure(job)
+            .map(why -> "job " + job.getSpec().getAnnotations().getName() + " " + why).or(() -> end.failure(job)));
   }
 
   private static ServiceProgress ofService(Service asked, Service service, ServiceStatus status, List<Task> current,

@@ -48,6 +48,7 @@ public enum RequiredRole {
       MEMBER swarmd.v1.BackupTargets AddBackupTarget RemoveBackupTarget
       ANY_ROLE swarmd.v1.Routes ListRoutes
       MEMBER swarmd.v1.Routes RetryCertificate
+      ANY_ROLE swarmd.v1.Problems ListHiddenProblems
       MEMBER swarmd.v1.Audit ReadAudit
       ANYBODY swarmd.v1.Access GetRights
       MEMBER swarmd.v1.Access TestDeployment

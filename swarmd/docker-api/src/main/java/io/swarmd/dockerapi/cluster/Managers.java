@@ -10,6 +10,7 @@ import io.swarmd.api.WatchGrpc;
 import io.swarmd.api.v1.AccessGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.LocalVolumesGrpc;
+import io.swarmd.api.v1.ProblemsGrpc;
 import io.swarmd.api.v1.RoutesGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.UsageGrpc;
@@ -97,6 +98,10 @@ public record Managers(Supplier<Channel> channel) {
   /** Only managers of swarmd have this service. */
   public RoutesGrpc.RoutesBlockingStub routes() {
     return RoutesGrpc.newBlockingStub(channel.get()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
+  }
+
+  public ProblemsGrpc.ProblemsBlockingStub problems() {
+    return ProblemsGrpc.newBlockingStub(channel.get()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
   }
 
   public WatchGrpc.WatchBlockingStub watch() {

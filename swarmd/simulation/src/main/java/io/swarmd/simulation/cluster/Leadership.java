@@ -17,6 +17,7 @@ import io.swarmd.simulation.machine.ProcessEnvironment;
 import io.swarmd.simulation.observe.Observer;
 import io.swarmd.store.Store;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.problem.HiddenProblems;
 import io.swarmd.volumes.DriverControllers;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -47,7 +48,8 @@ final class Leadership {
     this.loops = LeaderLoop.all(environment, new SharedLoop(environment, "loops"), group, new LeaderLoop.Settings(
         new Secrets(environment.random()), NetworkKeyRotation.PERIOD, SimulatedIssuer::of,
         ExternalAuthorities.unreachable(), AllocatorSettings.DEFAULTS,
-        drivers.whileLeading(store), this::runCommand, usage, usage.requests(), hosts, images));
+        drivers.whileLeading(store), this::runCommand, usage, usage.requests(), hosts, images,
+        observer::webhookIsCalled, new HiddenProblems(usage.doors()::addTo)));
     store.onLeadership(environment.newLoop("leadership"), this::changed);
   }
 

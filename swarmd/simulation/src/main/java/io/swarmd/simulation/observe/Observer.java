@@ -3,8 +3,12 @@ package io.swarmd.simulation.observe;
 import io.swarmd.api.EncryptionKey;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.api.v1.Notice;
+import io.swarmd.api.v1.WebhookSettings;
 import io.swarmd.store.Store;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Is notified of events in a simulated cluster, at the time they happen. */
 public interface Observer {
@@ -40,6 +44,11 @@ public interface Observer {
 
   /** A leader has sent the command of a scheduled job to a task. */
   default void commandRuns(String taskId, String job) {}
+
+  /** A leader posts a message to the webhook. Returns why the receiver has not taken it. */
+  default CompletableFuture<Optional<String>> webhookIsCalled(WebhookSettings to, String text, List<Notice> notices) {
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
 
   /** An agent has started on a machine and has no instructions yet. */
   default void agentStarted(String nodeId) {}

@@ -1,6 +1,5 @@
 package io.swarmd.web.entry;
 
-import io.swarmd.api.Annotations;
 import io.swarmd.api.ConfigReference;
 import io.swarmd.api.Endpoint.VirtualIP;
 import io.swarmd.api.Mount;
@@ -15,8 +14,6 @@ import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.Rollout;
 import io.swarmd.api.v1.ScalingStatus;
 import io.swarmd.model.rollout.RolloutPolicy;
-import io.swarmd.model.route.Door;
-import io.swarmd.model.route.Route;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.scaling.ScalingText;
 import io.swarmd.model.service.ServiceMode;
@@ -81,8 +78,6 @@ public final class ServiceEntry {
   }
 
   private static void scaling(Service service, Entry entry) {
-    Annotations labels = service.getSpec().getAnnotations();
-    entry.flag("routed", labels.containsLabels(Route.LABEL) || Door.is(labels));
     ScalingText.reason(service).ifPresent(reason -> entry.text("scaleReason", reason));
     Scaling.of(service.getSpec()).ifPresent(scaling -> {
       ScalingStatus status = service.getScaling();

@@ -14,7 +14,7 @@ import java.util.Optional;
 final class LiveItems {
 
   /** Groups of items; the messages contain these names in lower case. */
-  enum Kind { SWARM, NODES, SERVICES, TASKS, NETWORKS, SECRETS, CONFIGS, VOLUMES, EVENTS }
+  enum Kind { SWARM, NODES, SERVICES, TASKS, NETWORKS, SECRETS, CONFIGS, VOLUMES, EVENTS, PROBLEMS }
 
   private static final String GONE = "null";
 

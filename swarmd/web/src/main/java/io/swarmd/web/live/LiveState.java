@@ -8,9 +8,12 @@ import io.swarmd.api.Resources;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
+import io.swarmd.api.Volume;
 import io.swarmd.api.WatchActionKind;
 import io.swarmd.api.WatchMessage;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.web.entry.NamedEntry;
@@ -38,6 +41,7 @@ final class LiveState {
   private final LiveItems items;
   private final Rights rights;
   private final LatestEvents latest;
+  private final LiveProblems problems;
   private final History history = new History();
   private final Reservations reservations = new Reservations();
   private final Map<String, Node> nodes = new HashMap<>();
@@ -48,6 +52,11 @@ final class LiveState {
     this.rights = rights;
     this.items = items;
     this.latest = new LatestEvents(items);
+    this.problems = new LiveProblems(items, nodes);
+  }
+
+  LiveProblems problems() {
+    return problems;
   }
 
   History history() {
@@ -66,6 +75,7 @@ final class LiveState {
       }
     });
     updateNodes(touched);
+    problems.update();
   }
 
   /** Applies the changes of one transaction. */
@@ -79,6 +89,7 @@ final class LiveState {
       }
     }
     updateNodes(touched);
+    problems.update();
   }
 
   void newLeader(Node node, Instant now) {
@@ -92,6 +103,7 @@ final class LiveState {
         Service service = object.getService();
         put(Kind.SERVICES, service.getId(), ServiceEntry.of(service, !rights.owns(service.getSpec().getAnnotations())));
         SwarmEvent.of(service).forEach(latest::add);
+        problems.put(service);
       }
       case TASK -> put(object.getTask(), touched);
       case NETWORK -> {
@@ -106,7 +118,11 @@ final class LiveState {
         Config config = object.getConfig();
         put(Kind.CONFIGS, config.getId(), NamedEntry.of(config.getSpec().getAnnotations(), config.getMeta()));
       }
-      case VOLUME -> put(Kind.VOLUMES, object.getVolume().getId(), VolumeEntry.of(object.getVolume(), this::nodeName));
+      case VOLUME -> {
+        Volume volume = object.getVolume();
+        put(Kind.VOLUMES, volume.getId(), VolumeEntry.of(volume, this::nodeName));
+        problems.replace(volume.getId(), ProblemRules.ofVolume(volume, this::nodeName).stream().toList());
+      }
       default -> { /* not shown */ }
     }
   }
@@ -124,6 +140,7 @@ final class LiveState {
     Node before = nodes.put(node.getId(), node);
     known.put(node.getId(), Kind.NODES);
     touched.add(node.getId());
+    problems.put(node, before == null || NodeFitness.down(before) != NodeFitness.down(node));
     SwarmEvent.of(node).forEach(latest::add);
     if (before != null) {
       SwarmEvent.between(before, node).forEach(latest::add);
@@ -134,6 +151,7 @@ final class LiveState {
     known.put(task.getId(), Kind.TASKS);
     reservations.take(task, touched);
     history.take(task);
+    problems.put(task);
     if (TaskEntry.isPast(task)) {
       items.remove(Kind.TASKS, task.getId());
     } else {
@@ -164,6 +182,7 @@ final class LiveState {
   private void remove(Kind kind, String id, Set<String> touched) {
     known.remove(id);
     items.remove(kind, id);
+    problems.remove(kind, id);
     if (kind == Kind.NODES) {
       nodes.remove(id);
     } else if (kind == Kind.TASKS) {

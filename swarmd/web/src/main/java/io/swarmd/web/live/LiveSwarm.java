@@ -14,6 +14,8 @@ import io.swarmd.api.WatchActionKind;
 import io.swarmd.api.WatchMessage;
 import io.swarmd.api.WatchRequest;
 import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.ListHiddenProblemsRequest;
+import io.swarmd.api.v1.Problem;
 import io.swarmd.api.v1.ReadObjectsPart;
 import io.swarmd.api.v1.ReadObjectsRequest;
 import io.swarmd.api.v1.ReplicaGrpc;
@@ -21,6 +23,7 @@ import io.swarmd.api.v1.User;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.web.access.WebCaller;
 import io.swarmd.web.entry.Entry;
 import java.time.Duration;
@@ -172,6 +175,7 @@ public final class LiveSwarm implements AutoCloseable {
     private static final int ALL_ACTIONS = 7;
     private static final long RETRY_MILLIS = 300;
     private static final long POLL_MILLIS = 1000;
+    private static final long PROBLEMS_MILLIS = 5000;
     private static final long ANSWER_SECONDS = 3;
     private static final ListNodesRequest MANAGERS = ListNodesRequest.newBuilder()
         .setFilters(ListNodesRequest.Filters.newBuilder().addRoles(NodeRole.MANAGER)).build();
@@ -193,6 +197,7 @@ public final class LiveSwarm implements AutoCloseable {
       Thread.ofVirtual().name("web-publish").start(updates::publish);
       Thread.ofVirtual().name("web-changes").start(watcher.context.wrap(watcher::follow));
       Thread.ofVirtual().name("web-managers").start(watcher.context.wrap(watcher::pollManagers));
+      Thread.ofVirtual().name("web-problems").start(watcher.context.wrap(watcher::pollProblems));
       return watcher;
     }
 
@@ -282,9 +287,26 @@ public final class LiveSwarm implements AutoCloseable {
       }
     }
 
+    /** Without an answer the last one stays. The page says if there is no leader, and an older one has none of these. */
+    private void pollProblems() {
+      while (!context.isCancelled()) {
+        try {
+          List<Problem> found =
+              managers.problems().listHiddenProblems(ListHiddenProblemsRequest.getDefaultInstance()).getProblemsList();
+          updates.change(state -> state.problems().replace("hidden", found));
+          pause(PROBLEMS_MILLIS);
+        } catch (StatusRuntimeException | Failure unanswered) {
+          pause(PROBLEMS_MILLIS);
+        }
+      }
+    }
+
     private void show(List<Node> nodes) {
-      Entry entry = new Entry().texts("unreachable", nodes.stream()
-          .filter(node -> node.getManagerStatus().getReachability() == Reachability.UNREACHABLE).map(Node::getId).toList());
+      List<Node> unreachable =
+          nodes.stream().filter(node -> node.getManagerStatus().getReachability() == Reachability.UNREACHABLE).toList();
+      updates.change(state ->
+          state.problems().replace(ProblemRules.MANAGERS, ProblemRules.ofManagers(nodes.size(), unreachable).stream().toList()));
+      Entry entry = new Entry().texts("unreachable", unreachable.stream().map(Node::getId).toList());
       nodes.stream().filter(node -> node.getManagerStatus().getLeader()).findFirst().ifPresent(leading -> {
         entry.text("leader", leading.getId());
         if (!leader.isEmpty() && !leader.equals(leading.getId())) {

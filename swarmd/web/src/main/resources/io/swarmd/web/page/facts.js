@@ -27,7 +27,7 @@ export function isDown(node) {
 }
 
 /** Returns the versions of swarmd that the nodes run, the newest first. */
-export function versions(nodes) {
+function versions(nodes) {
   const releases = new Map(nodes.filter(node => node.version).map(node => [node.version, node.release]));
   return [...releases.keys()].sort((one, other) =>
     releases.get(other) - releases.get(one) || other.localeCompare(one, 'en', {numeric: true}));
@@ -74,7 +74,7 @@ export function role(task) {
 
 /** Counts a service's tasks by state, and how many it should have; lost ones are on nodes that are down. */
 function standing(service, tasks) {
-  const sum = {running: 0, lost: 0, waiting: 0, starting: 0, failing: 0, done: 0, renewed: 0, oldest: Infinity};
+  const sum = {running: 0, lost: 0, waiting: 0, starting: 0, failing: 0, done: 0, renewed: 0};
   for (const task of tasks) {
     if (task.ends || task.set !== service.servingSet) {
       continue;
@@ -88,7 +88,6 @@ function standing(service, tasks) {
       sum[task.state === 'running' ? 'lost' : 'done']++;
       continue;
     }
-    sum.oldest = Math.min(sum.oldest, task.since ?? Infinity);
     if (task.state === 'new' || task.state === 'pending') {
       sum.waiting++;
     } else if (['failed', 'rejected', 'orphaned'].includes(task.state)) {

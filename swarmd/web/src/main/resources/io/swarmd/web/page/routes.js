@@ -2,7 +2,6 @@
 
 import {ask} from './connection.js';
 import {cells, list, make, show, table, write} from './dom.js';
-import {facts} from './facts.js';
 import {moment} from './words.js';
 
 const COLUMNS = ['Route', 'Service', 'Tasks', 'Certificate', 'Requests', 'Errors', 'Response time', 'Status'];
@@ -14,12 +13,9 @@ let trouble = '';
 let asked = 0;
 let isAsking = false;
 
-/** Asks again if the last answer is old. Without routes it asks only while their page is open. */
+/** Asks again if the last answer is old. It asks only while their page is open. */
 export function followRoutes(isShown, changed) {
-  const hasRoutes = facts.services.some(service => service.routed);
-  if (!hasRoutes && !isShown) {
-    known = [];
-  } else if (!isAsking && !document.hidden && Date.now() - asked >= AGAIN_MILLIS) {
+  if (isShown && !isAsking && !document.hidden && Date.now() - asked >= AGAIN_MILLIS) {
     isAsking = true;
     ask('api/routes').then(answer => {
       known = answer.routes;
@@ -37,12 +33,6 @@ export function followRoutes(isShown, changed) {
 
 function status(route) {
   return route.problem ? route.problem + (route.nextTry ? `; next try at ${moment(route.nextTry)}` : '') : 'works';
-}
-
-/** A service without tasks is listed by itself. */
-export function routeTroubles() {
-  return known.filter(route => route.problem && !route.problem.startsWith('no task runs')).map(route =>
-    ({id: `${route.name} ${route.service}`, href: '#/routes', what: route.target ? route.name : route.serviceName, text: status(route)}));
 }
 
 function perSecond(rate) {

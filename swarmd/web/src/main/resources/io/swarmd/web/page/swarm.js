@@ -1,6 +1,6 @@
 // The state of the swarm: tables of items by id.
 
-const KINDS = ['swarm', 'nodes', 'services', 'tasks', 'networks', 'secrets', 'configs', 'volumes', 'events'];
+const KINDS = ['swarm', 'nodes', 'services', 'tasks', 'networks', 'secrets', 'configs', 'volumes', 'events', 'problems'];
 
 export const swarm = Object.fromEntries(KINDS.map(kind => [kind, new Map()]));
 

@@ -222,7 +222,7 @@ class PageInBrowserTest {
     manager.put(TestObjects.node("m1", NodeRole.MANAGER), rejected,
         TestObjects.failed("r1", rejected, 1, "m1", LONG_ERROR, 1200));
     open("");
-    shows("1 thing needs a look", "0 of 1 run; the last failure, 20 min ago: starting container failed");
+    shows("1 thing needs a look", "0 of 1 run; the last failure: starting container failed", "(20 min ago)");
     open("#/service/rejected");
     shows("0 of 1 run", "shop_rejected.1", "20 min", "failed");
     assertThat(browser.text()).doesNotContain("No task of it has ended");

@@ -1,0 +1,109 @@
+package io.swarmd.model.problem;
+
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeRole;
+import io.swarmd.api.NodeStatus;
+import io.swarmd.api.Volume;
+import io.swarmd.api.v1.Problem;
+import io.swarmd.model.node.DiskLabels;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.release.Release;
+import io.swarmd.model.text.VisibleText;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.model.volume.ShownVolume;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/** The problems of nodes, managers and volumes. {@link ServiceProblems} has those of services. Pure. */
+public final class ProblemRules {
+
+  public static final String MANAGERS = "managers";
+  public static final String UPGRADE = "upgrade";
+
+  /** A node that has just joined, or looks for a new leader, is not ready for a moment. */
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final int MOST_NAMED = 5;
+  private static final int LONGEST_NAME = 100;
+  private static final int LONGEST_TEXT = 300;
+
+  private ProblemRules() {}
+
+  /** Names and errors come from users and their programs, so each is made one short line. */
+  public static Problem.Builder of(String kind, String id, String name, String text) {
+    return Problem.newBuilder().setKind(kind).setId(id).setName(line(name, LONGEST_NAME)).setText(line(text, LONGEST_TEXT));
+  }
+
+  private static String line(String text, int longest) {
+    String line = VisibleText.value(text.strip());
+    return line.codePointCount(0, line.length()) <= longest ? line
+        : line.substring(0, line.offsetByCodePoints(0, longest)) + "...";
+  }
+
+  public static Optional<Problem> ofNode(Node node) {
+    NodeStatus status = node.getStatus();
+    if (NodeFitness.down(node)) {
+      Problem.Builder down = ofNode(node, "is down").setGrave(true);
+      return Optional.of((status.hasDownSince() ? down.setSince(status.getDownSince()) : down).build());
+    }
+    if (status.getState() != NodeStatus.State.READY) {
+      return Optional.of(ofNode(node, "is " + status.getState().name().toLowerCase(Locale.ROOT))
+          .setCountsFrom(WireTime.timestamp(WireTime.instant(node.getMeta().getUpdatedAt()).plus(PATIENCE))).build());
+    }
+    return DiskLabels.full(node.getDescription()).map(why -> ofNode(node, "takes no new tasks: " + why).build());
+  }
+
+  private static Problem.Builder ofNode(Node node, String text) {
+    return of("node", node.getId(), NodeName.of(node), text);
+  }
+
+  /** @param unreachable the managers that the leader does not reach */
+  public static Optional<Problem> ofManagers(int managers, List<Node> unreachable) {
+    int spare = (managers - 1) / 2 - unreachable.size();
+    return unreachable.isEmpty() ? Optional.empty() : Optional.of(of(MANAGERS, MANAGERS, names(unreachable),
+        (unreachable.size() == 1 ? "manager is" : "managers are") + " not reached by the leader; "
+            + (spare > 0 ? spare + " more may fail" : "no other manager may fail")).setGrave(true).build());
+  }
+
+  /** Names the nodes that an upgrade has not reached yet, managers first. */
+  public static Optional<Problem> ofUpgrade(Collection<Node> nodes) {
+    List<Node> newestFirst = nodes.stream().filter(node -> !version(node).isEmpty())
+        .sorted(Comparator.comparing((Node node) -> Release.of(node.getDescription()).map(Release::number).orElse(0))
+            .thenComparing(ProblemRules::version).reversed()).toList();
+    List<Node> older = newestFirst.stream().filter(node -> !version(node).equals(version(newestFirst.getFirst()))).toList();
+    if (older.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(of(UPGRADE, UPGRADE, names(older), "still " + (older.size() == 1 ? "runs " : "run ")
+        + older.stream().map(ProblemRules::version).distinct().collect(Collectors.joining(" or "))
+        + ": the upgrade to " + version(newestFirst.getFirst()) + " is half done"
+        + (older.stream().anyMatch(ProblemRules::isManager) ? "; new features wait for the last manager" : "")).build());
+  }
+
+  private static String version(Node node) {
+    return Release.versionOf(node.getDescription());
+  }
+
+  private static boolean isManager(Node node) {
+    return node.getRole() == NodeRole.MANAGER;
+  }
+
+  private static String names(List<Node> nodes) {
+    return nodes.stream().sorted(Comparator.comparing((Node node) -> !isManager(node)).thenComparing(node -> NodeName.of(node)))
+        .limit(MOST_NAMED).map(NodeName::of).collect(Collectors.joining(", "))
+        + (nodes.size() > MOST_NAMED ? " and " + (nodes.size() - MOST_NAMED) + " more" : "");
+  }
+
+  /** A cluster volume has a reason only while something does not work. */
+  public static Optional<Problem> ofVolume(Volume volume, UnaryOperator<String> nodeName) {
+    ShownVolume shown = ShownVolume.of(volume, nodeName);
+    return shown.reason().isEmpty() ? Optional.empty() : Optional.of(of("volume", volume.getId(),
+        volume.getSpec().getAnnotations().getName(), "is " + shown.state() + ": " + shown.reason()).build());
+  }
+}

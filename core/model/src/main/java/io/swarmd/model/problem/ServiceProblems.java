@@ -1,0 +1,123 @@
+package io.swarmd.model.problem;
+
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.UpdateStatus;
+import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.api.v1.Problem;
+import io.swarmd.model.schedule.EffectiveService;
+import io.swarmd.model.schedule.TimeLimit;
+import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.task.TaskTime;
+import io.swarmd.model.time.WireTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Decides whether a service needs a look. Pure. */
+public final class ServiceProblems {
+
+  /** How long a task may take to start. */
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  /** An older failure does not explain a task that starts now. */
+  private static final Duration RECENT = Duration.ofMinutes(10);
+
+  private final Service service;
+  private final boolean isJob;
+  /** Of a job, those of its last run. */
+  private final List<Task> tasks;
+  /** Those that should run and do not, apart from those that are lost with their node. */
+  private final List<Task> missing;
+  private final long running;
+  private final long lost;
+  private final long done;
+  private final long wanted;
+
+  private ServiceProblems(Service service, Collection<Task> all, Predicate<String> isDown) {
+    this.service = service;
+    this.isJob = ServiceMode.of(service).job();
+    this.tasks = all.stream().filter(task -> task.getTaskSet() == service.getRollout().getServingSet()
+        && (!isJob || task.getJobIteration().equals(service.getJobStatus().getJobIteration()))).toList();
+    List<Task> live = tasks.stream().filter(task -> TaskStates.wanted(task) && !TaskStates.completed(task)).toList();
+    this.missing = live.stream().filter(task -> task.getStatus().getState() != TaskState.RUNNING).toList();
+    this.lost = live.stream().filter(task -> task.getStatus().getState() == TaskState.RUNNING && isDown.test(task.getNodeId()))
+        .count();
+    this.running = live.size() - missing.size() - lost;
+    this.done = isJob ? tasks.stream().filter(TaskStates::completed).count() : 0;
+    this.wanted = switch (ServiceMode.of(service)) {
+      case REPLICATED -> service.getSpec().getReplicated().getReplicas();
+      case REPLICATED_JOB -> service.getSpec().getReplicatedJob().getTotalCompletions();
+      case GLOBAL_JOB -> tasks.stream().filter(task -> TaskStates.wanted(task) || TaskStates.completed(task) || hasFailed(task))
+          .map(Task::getNodeId).distinct().count();
+      case GLOBAL, UNSET -> live.size();
+    };
+  }
+
+  /**
+   * @param tasks all of the service, also those that have ended
+   * @param isDown by the id of a node
+   */
+  public static Optional<Problem> of(Service service, Collection<Task> tasks, Predicate<String> isDown) {
+    return EffectiveService.isStopped(service.getSpec()) ? Optional.empty()
+        : new ServiceProblems(EffectiveService.of(service), tasks, isDown).find().map(Problem.Builder::build);
+  }
+
+  private Optional<Problem.Builder> find() {
+    UpdateStatus update = service.getUpdateStatus();
+    boolean waitsForPromotion = service.getRollout().hasTrial() && service.getRollout().getTrial().getFailure().isEmpty()
+        && update.getState() == UpdateState.PAUSED;
+    if (waitsForPromotion && !isShort()) {
+      return Optional.of(problem("waits for a promotion: " + update.getMessage()));
+    }
+    if (!waitsForPromotion && (update.getState() == UpdateState.PAUSED || update.getState() == UpdateState.ROLLBACK_PAUSED)) {
+      return Optional.of(problem((update.getState() == UpdateState.PAUSED ? "update" : "rollback") + " is paused: "
+          + update.getMessage()));
+    }
+    return TimeLimit.failure(service).map(why -> problem(why).setSince(service.getLimitedRun().getExceededAt()))
+        .or(() -> isShort() ? Optional.of(shortage().setGrave(!isJob && running == 0)) : Optional.empty());
+  }
+
+  /** Tasks on a node that is down are that node's problem while others run. A job is short of tasks only when none runs. */
+  private boolean isShort() {
+    return isJob ? done < wanted && running == 0 : running == 0 ? wanted > 0 : running + lost < wanted;
+  }
+
+  private Problem.Builder shortage() {
+    List<Task> waiting = missing.stream().filter(TaskStates::unassigned).toList();
+    Optional<Instant> startsSince = missing.stream().map(ServiceProblems::time).min(Comparator.naturalOrder());
+    Optional<String> obstacle = waiting.stream().map(task -> task.getStatus().getErr()).filter(error -> !error.isEmpty()).sorted()
+        .findFirst();
+    if (obstacle.isPresent()) {
+      return problem(waiting.size() + (waiting.size() == 1 ? " task waits: " : " tasks wait: ") + obstacle.get());
+    }
+    String count = (isJob ? done : running) + " of " + wanted + (isJob ? " are done" : " run");
+    Optional<Task> failure = tasks.stream().filter(ServiceProblems::hasFailed).max(TaskTime.OLDEST_FIRST)
+        .filter(task -> startsSince.isEmpty() || (time(task).isAfter(startsSince.get().minus(RECENT))
+            && missing.stream().anyMatch(next -> next.getSpecVersion().equals(task.getSpecVersion()))));
+    if (failure.isPresent()) {
+      String error = failure.get().getStatus().getErr();
+      return problem(count + "; the last failure: " + (error.isEmpty() ? failure.get().getStatus().getMessage() : error))
+          .setSince(WireTime.timestamp(time(failure.get())));
+    }
+    Instant since = startsSince.orElseGet(() -> WireTime.instant(service.getMeta().getUpdatedAt()));
+    return problem(count).setCountsFrom(WireTime.timestamp(since.plus(PATIENCE)));
+  }
+
+  private static boolean hasFailed(Task task) {
+    return task.getStatus().getState() == TaskState.FAILED || task.getStatus().getState() == TaskState.REJECTED;
+  }
+
+  private static Instant time(Task task) {
+    return TaskTime.of(task).orElseGet(() -> TaskTime.made(task));
+  }
+
+  private Problem.Builder problem(String text) {
+    return ProblemRules.of("service", service.getId(), service.getSpec().getAnnotations().getName(), text);
+  }
+}

@@ -1,0 +1,81 @@
+package io.swarmd.model.problem;
+
+import io.swarmd.api.Secret;
+import io.swarmd.api.v1.Notice;
+import io.swarmd.api.v1.Problem;
+import io.swarmd.api.v1.WebhookSettings;
+import io.swarmd.api.v1.WebhookState;
+import io.swarmd.model.secret.InternalSecrets;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** What managers store for the webhook, and the text of its messages. Pure. */
+public final class Webhook {
+
+  public static final String PREFIX = InternalSecrets.PREFIX + "webhook.";
+  public static final String SETTINGS = PREFIX + "settings";
+  public static final String STATE = PREFIX + "state";
+
+  /** Discord takes 2,000 characters, and ntfy 4,096 bytes. */
+  private static final int MOST_BYTES = 1800;
+
+  /** Sends messages to the receiver. */
+  @FunctionalInterface
+  public interface Sender {
+
+    /**
+     * Does not block, and ends within a time limit.
+     *
+     * @param notices what the text is about; none for a test
+     * @return why the receiver has not taken it, without the URL; empty if it has
+     */
+    CompletableFuture<Optional<String>> send(WebhookSettings to, String text, List<Notice> notices);
+  }
+
+  private Webhook() {}
+
+  public static WebhookSettings settings(Optional<Secret> stored) {
+    return InternalSecrets.read(stored, WebhookSettings.getDefaultInstance());
+  }
+
+  public static WebhookState state(Optional<Secret> stored) {
+    return InternalSecrets.read(stored, WebhookState.getDefaultInstance());
+  }
+
+  /** The oldest notices, as many as fit into one message. */
+  public static List<Notice> nextMessage(WebhookSettings to, List<Notice> pending) {
+    int count = Math.min(1, pending.size());
+    while (count < pending.size()
+        && text(to, pending.subList(0, count + 1)).getBytes(StandardCharsets.UTF_8).length <= MOST_BYTES) {
+      count++;
+    }
+    return List.copyOf(pending.subList(0, count));
+  }
+
+  /** One line for each. */
+  public static String text(WebhookSettings to, List<Notice> notices) {
+    return notices.stream().map(notice -> line(to, notice.getEnded() ? "OK again: " + subject(notice.getProblem())
+        : "Needs a look: " + subject(notice.getProblem()) + ": " + notice.getProblem().getText()))
+        .collect(Collectors.joining("\n"));
+  }
+
+  public static String testText(WebhookSettings to) {
+    return line(to, "This is a test. What needs a look will be sent here.");
+  }
+
+  private static String line(WebhookSettings to, String text) {
+    return to.getName().isEmpty() ? text : "[" + to.getName() + "] " + text;
+  }
+
+  /** Such as "node w1". */
+  public static String subject(Problem problem) {
+    return switch (problem.getKind()) {
+      case ProblemRules.MANAGERS -> problem.getName();
+      case ProblemRules.UPGRADE, "backup" -> problem.getKind() + " of " + problem.getName();
+      default -> problem.getKind() + " " + problem.getName();
+    };
+  }
+}

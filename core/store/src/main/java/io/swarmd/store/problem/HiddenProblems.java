@@ -1,0 +1,35 @@
+package io.swarmd.store.problem;
+
+import io.swarmd.api.v1.Problem;
+import io.swarmd.api.v1.RouteStatus;
+import io.swarmd.model.problem.ProblemRules;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.route.RouteHealth;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * The problems that clients cannot derive from the objects that they watch: those of routes and of backups.
+ *
+ * @param reports adds what doors have reported of a route
+ */
+public record HiddenProblems(UnaryOperator<RouteStatus> reports) {
+
+  /** @param visible the part of the store that the reader may see */
+  public List<Problem> find(StoreView all, StoreView visible, Instant now) {
+    return ofRoutes(all, visible, now).toList();
+  }
+
+  /** A service without tasks has a problem of its own. */
+  private Stream<Problem> ofRoutes(StoreView all, StoreView visible, Instant now) {
+    return new RouteHealth(all, now).routes().stream()
+        .filter(route -> visible.get(Table.SERVICE, route.getServiceId()).isPresent())
+        .map(route -> route.getProblem().isEmpty() ? reports.apply(route) : route)
+        .filter(route -> !route.getProblem().isEmpty() && !route.getProblem().startsWith(RouteHealth.NO_TASK))
+        .map(route -> ProblemRules.of("route", route.getServiceId() + " " + route.getName(),
+            route.getTarget().isEmpty() ? route.getServiceName() : route.getName(), route.getProblem()).build());
+  }
+}

@@ -1,0 +1,2 @@
+/** The calls for problems and the webhook. */
+package io.swarmd.controlapi.problem;

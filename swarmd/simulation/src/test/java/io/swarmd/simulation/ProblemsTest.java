@@ -1,0 +1,242 @@
+package io.swarmd.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.NodeDescription;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.v1.Notice;
+import io.swarmd.api.v1.WebhookSettings;
+import io.swarmd.controlapi.ControlService;
+import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.problem.Webhook;
+import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.schedule.TimeLimit;
+import io.swarmd.model.secret.InternalSecrets;
+import io.swarmd.simulation.cluster.Cluster;
+import io.swarmd.simulation.cluster.SimulatedManager;
+import io.swarmd.simulation.machine.TaskBehavior;
+import io.swarmd.simulation.network.Conditions;
+import io.swarmd.simulation.observe.Observer;
+import io.swarmd.store.Index;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.simulated.LogFaults;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the webhook gets, and jobs that take too long. */
+@Tag("longer")
+class ProblemsTest {
+
+  private static final TaskBehavior CRASHING = behavior(1, Duration.ofSeconds(5));
+  private static final TaskBehavior HANGING = behavior(0, Duration.ofDays(20));
+
+  private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
+  private final List<String> lines = new ArrayList<>();
+  private final List<Integer> tries = new ArrayList<>();
+  private Optional<String> refusal = Optional.empty();
+  private final Cluster cluster = new Cluster(environment, 3,
+      id -> NodeDescription.newBuilder().setHostname(id).build(), LogFaults.NONE, new Observer() {
+        @Override
+        public CompletableFuture<Optional<String>> webhookIsCalled(WebhookSettings to, String text, List<Notice> notices) {
+          tries.add(text.length());
+          if (refusal.isEmpty()) {
+            lines.addAll(text.lines().toList());
+          }
+          return CompletableFuture.completedFuture(refusal);
+        }
+      });
+
+  ProblemsTest() {
+    cluster.addWorker("w1");
+    cluster.addWorker("w2");
+    behave(TaskBehavior.CALM);
+    cluster.network().conditions(Conditions.GOOD);
+    cluster.start();
+    pass(10);
+    cluster.leader().flatMap(SimulatedManager::store).orElseThrow().update(tx -> tx.create(Table.SECRET, InternalSecrets.with(
+        Webhook.SETTINGS, WebhookSettings.newBuilder().setUrl("http://chat.test").build(), Optional.empty())));
+  }
+
+  private static TaskBehavior behavior(double end, Duration work) {
+    Duration second = Duration.ofSeconds(1);
+    return new TaskBehavior(second, second, second, 0, 0, 0, 0, end, Duration.ofSeconds(10), work, 0);
+  }
+
+  @Test
+  void healthySwarmSendsNothingThroughUpdatesAndElections() {
+    create("web", spec -> spec.getReplicatedBuilder().setReplicas(20));
+    create("report", spec ->
+        spec.getAnnotationsBuilder().putLabels(Schedule.LABEL, "* * * * *").putLabels(TimeLimit.LABEL, "30s"));
+    create("resting", spec -> spec.getAnnotationsBuilder().putLabels("swarmd.stopped", "true"));
+    for (int round = 0; round < 5; round++) {
+      update("web", spec -> spec.getTaskBuilder().setForceUpdate(spec.getTask().getForceUpdate() + 1));
+      pass(100);
+      electAnother(100);
+    }
+    assertThat(lines).isEmpty();
+    assertThat(tasks("report")).extracting(task -> task.getStatus().getErr()).containsOnly("");
+  }
+
+  @Test
+  void lostNodeIsSentOnceAndSoIsItsReturnUnderAnyLeader() {
+    create("web", spec -> spec.getReplicatedBuilder().setReplicas(2));
+    pass(10);
+    cluster.crash(cluster.workers().getFirst(), true);
+    for (int round = 0; round < 6; round++) {
+      pass(90);
+      electAnother(1);
+    }
+    assertThat(lines).containsExactly("Needs a look: node w1: is down");
+
+    cluster.start(cluster.workers().getFirst());
+    for (int round = 0; round < 6; round++) {
+      electAnother(90);
+    }
+    assertThat(lines).containsExactly("Needs a look: node w1: is down", "OK again: node w1");
+  }
+
+  @Test
+  void serviceThatKeepsCrashingIsOneProblem() {
+    behave(CRASHING);
+    create("web", spec -> spec.getReplicatedBuilder().setReplicas(1));
+    pass(3600);
+    assertThat(lines).singleElement().asString().startsWith("Needs a look: service web: 0 of 1 run");
+
+    behave(TaskBehavior.CALM);
+    pass(300);
+    assertThat(lines).hasSize(2).last().isEqualTo("OK again: service web");
+  }
+
+  @Test
+  void receiverThatWasDownGetsEverythingInOrder() {
+    refusal = Optional.of("down");
+    int services = 150;
+    for (int number = 0; number < services; number++) {
+      create("s" + number, spec -> spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.labels.a==b"));
+    }
+    pass(1800);
+    update("s0", spec -> spec.getTaskBuilder().clearPlacement());
+    electAnother(1800);
+    assertThat(tries).hasSizeBetween(10, 30);
+    assertThat(Webhook.state(view().get(Table.SECRET, Webhook.STATE)).getError()).isEqualTo("down");
+
+    refusal = Optional.empty();
+    pass(600);
+    assertThat(lines).hasSize(services + 1).doesNotHaveDuplicates().filteredOn(line -> line.matches(".*service s0(:.*)?"))
+        .satisfiesExactly(began -> assertThat(began).contains("1 task waits: no suitable node"),
+            ended -> assertThat(ended).isEqualTo("OK again: service s0"));
+    assertThat(tries).allMatch(length -> length < 1990, "fits into a message of Discord");
+    assertThat(Webhook.state(view().get(Table.SECRET, Webhook.STATE)).getError()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void jobFailsAtItsLimitWhichNoElectionExtends(boolean global) {
+    behave(HANGING);
+    create("import", spec -> {
+      spec.getAnnotationsBuilder().putLabels(TimeLimit.LABEL, "10m");
+      var _ = global ? spec.getGlobalJobBuilder() : spec.getReplicatedJobBuilder().setMaxConcurrent(2).setTotalCompletions(5);
+    });
+    pass(5);
+    for (int round = 0; round < 5; round++) {
+      electAnother(118);
+    }
+    assertThat(tasks("import")).extracting(task -> task.getStatus().getState())
+        .containsExactly(TaskState.RUNNING, TaskState.RUNNING);
+
+    pass(15);
+    assertThat(cluster.workers()).allSatisfy(worker -> assertThat(worker.machine().running()).isEmpty());
+    electAnother(600);
+    assertThat(tasks("import")).extracting(task -> task.getStatus().getState() + " " + task.getStatus().getErr())
+        .containsExactly("FAILED timed out after 10m", "FAILED timed out after 10m");
+    assertThat(lines).containsExactly("Needs a look: service import: timed out after 10m");
+
+    behave(TaskBehavior.CALM);
+    update("import", spec -> spec.getTaskBuilder().setForceUpdate(1));
+    pass(1200);
+    assertThat(tasks("import")).extracting(task -> task.getStatus().getState()).containsOnly(TaskState.COMPLETE);
+    assertThat(service("import").hasLimitedRun()).isFalse();
+    assertThat(lines).hasSize(2).last().isEqualTo("OK again: service import");
+  }
+
+  @Test
+  void limitFreesAScheduleFromARunThatHangs() {
+    behave(HANGING);
+    create("report", spec -> {
+      spec.getReplicatedJobBuilder().setMaxConcurrent(1).setTotalCompletions(2);
+      spec.getAnnotationsBuilder().putLabels(Schedule.LABEL, "@every 10m");
+    });
+    pass(3100);
+    String hanging = tasks("report").getFirst().getId();
+    assertThat(tasks("report")).hasSize(1);
+
+    behave(TaskBehavior.CALM);
+    update("report", spec -> spec.getAnnotationsBuilder().putLabels(TimeLimit.LABEL, "1m"));
+    pass(700);
+    assertThat(tasks("report")).extracting(task -> task.getId().equals(hanging) + " " + task.getStatus().getState())
+        .containsExactlyInAnyOrder("true FAILED", "false COMPLETE", "false COMPLETE");
+  }
+
+  private void behave(TaskBehavior behavior) {
+    cluster.workers().forEach(worker -> worker.machine().behavior(behavior));
+  }
+
+  private void create(String name, Consumer<ServiceSpec.Builder> change) {
+    ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+    spec.getAnnotationsBuilder().setName(name);
+    spec.getReplicatedBuilder().setReplicas(1);
+    spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/app:1");
+    change.accept(spec);
+    control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), new Answers().then(_ -> { }));
+    environment.runFor(Duration.ofMillis(200));
+  }
+
+  private void update(String name, Consumer<ServiceSpec.Builder> change) {
+    Service service = service(name);
+    ServiceSpec.Builder spec = service.getSpec().toBuilder();
+    change.accept(spec);
+    control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
+        .setServiceVersion(service.getMeta().getVersion()).setSpec(spec).build(), new Answers().then(_ -> { }));
+    pass(1);
+    assertThat(service(name).getSpec()).isNotEqualTo(service.getSpec());
+  }
+
+  private Service service(String name) {
+    return view().byName(Table.SERVICE, name).iterator().next();
+  }
+
+  private List<Task> tasks(String name) {
+    return List.copyOf(view().find(Index.TASK_BY_SERVICE, service(name).getId()));
+  }
+
+  private void electAnother(int thenSeconds) {
+    cluster.group().elect((cluster.leader().orElseThrow().member() + 1) % cluster.managers().size());
+    pass(thenSeconds);
+  }
+
+  private void pass(int seconds) {
+    environment.runFor(Duration.ofSeconds(seconds));
+  }
+
+  private ControlService control() {
+    return cluster.leader().flatMap(SimulatedManager::control).orElseThrow();
+  }
+
+  private StoreView view() {
+    return cluster.leader().flatMap(SimulatedManager::store).orElseThrow().view();
+  }
+}
