@@ -94,6 +94,7 @@ class AuthorizationWalkTest {
       Map.entry("swarmd.v1.BackupTargets", Access.MANAGERS),
       Map.entry("swarmd.v1.Routes", Access.MANAGERS),
       Map.entry("swarmd.v1.Problems", Access.MANAGERS),
+      Map.entry("swarmd.v1.SwarmBackups", Access.MANAGERS),
       Map.entry("swarmd.v1.Images", Access.MANAGERS),
       Map.entry("swarmd.v1.Images/Read", Access.WORKERS_TOO),
       Map.entry("swarmd.v1.Farewell", Access.WORKERS_TOO),

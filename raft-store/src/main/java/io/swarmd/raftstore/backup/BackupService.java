@@ -9,12 +9,15 @@ import io.swarmd.api.v1.BackupBegin;
 import io.swarmd.api.v1.BackupEnd;
 import io.swarmd.api.v1.BackupGrpc;
 import io.swarmd.api.v1.BackupPart;
+import io.swarmd.api.v1.KeepBackupRequest;
+import io.swarmd.api.v1.KeptBackups;
 import io.swarmd.api.v1.TakeBackupRequest;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.lock.UnlockKey;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.digest.Sha256;
 import io.swarmd.store.StoreView;
+import java.io.IOException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.List;
@@ -35,12 +38,14 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
   private static final int MAX_AT_ONCE = 4;
   /** If the other managers do not answer within this time, the current state is used. */
   private static final long BARRIER_SECONDS = 2;
+  private static final long CATCH_UP_SECONDS = 30;
 
   private final Environment environment;
   private final Supplier<StoreView> views;
   private final Supplier<List<String>> managers;
   private final Supplier<CompletableFuture<Void>> barrier;
   private final Executor workers;
+  private final Optional<BackupKeeper> keeper;
   private final Semaphore free = new Semaphore(MAX_AT_ONCE);
 
   /**
@@ -51,6 +56,13 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
    */
   public BackupService(Environment environment, Supplier<StoreView> views, Supplier<List<String>> managers,
       Supplier<CompletableFuture<Void>> barrier, Executor workers) {
+    this(environment, views, managers, barrier, workers, Optional.empty());
+  }
+
+  /** @param keeper empty for a manager without a state directory */
+  public BackupService(Environment environment, Supplier<StoreView> views, Supplier<List<String>> managers,
+      Supplier<CompletableFuture<Void>> barrier, Executor workers, Optional<BackupKeeper> keeper) {
+    this.keeper = keeper;
     this.environment = environment;
     this.views = views;
     this.managers = managers;
@@ -83,6 +95,23 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
             parts.fail(failure);
           }
         });
+  }
+
+  /** A manager that lags makes none: an outdated backup would push out a better one. */
+  @Override
+  public void keepBackup(KeepBackupRequest request, StreamObserver<KeptBackups> observer) {
+    barrier.get().orTimeout(CATCH_UP_SECONDS, TimeUnit.SECONDS).whenCompleteAsync((_, lags) -> {
+      try {
+        if (lags != null) {
+          throw new IOException("no leader confirms this manager's state");
+        }
+        observer.onNext(keeper.orElseThrow(() -> new IOException("this swarm keeps no backups"))
+            .keep(request.getTarget(), views.get(), managers.get(), environment.now()));
+        observer.onCompleted();
+      } catch (IOException | RuntimeException failure) {
+        observer.onError(Status.FAILED_PRECONDITION.withDescription(failure.getMessage()).asException());
+      }
+    }, workers);
   }
 
   private void send(Optional<UnlockKey> given, boolean outdated, PacedParts parts) {

@@ -63,6 +63,8 @@ public final class ClusterCommands {
             List.of(Output.FORMAT), in -> Output.each(in, typed -> inspect(in, typed))),
         ClusterUpdate.command(),
         ClusterBackup.command(),
+        SwarmBackupCommands.list(),
+        SwarmBackupCommands.keys(),
         JoinToken.command(),
         UnlockKey.command());
   }

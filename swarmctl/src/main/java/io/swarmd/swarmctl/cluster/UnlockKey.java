@@ -46,7 +46,7 @@ final class UnlockKey {
   }
 
   /** Empty when autolock is disabled. */
-  private static String key(Invocation in) {
+  static String key(Invocation in) {
     byte[] key = in.authority().getUnlockKey(GetUnlockKeyRequest.getDefaultInstance()).getUnlockKey().toByteArray();
     return key.length == 0 ? "" : "SWMKEY-1-" + Base64.getEncoder().withoutPadding().encodeToString(key);
   }

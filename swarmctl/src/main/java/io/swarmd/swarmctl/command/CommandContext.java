@@ -15,6 +15,7 @@ import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.LocalVolumesGrpc;
 import io.swarmd.api.v1.ProblemsGrpc;
 import io.swarmd.api.v1.RoutesGrpc;
+import io.swarmd.api.v1.SwarmBackupsGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.UsageGrpc;
 import io.swarmd.api.v1.VolumeHomesGrpc;
@@ -72,6 +73,10 @@ public record CommandContext(InputStream in, PrintStream out, PrintStream err, F
 
   BackupGrpc.BackupBlockingStub backup(String socket) {
     return BackupGrpc.newBlockingStub(connect.apply(socket)).withMaxInboundMessageSize(Integer.MAX_VALUE);
+  }
+
+  SwarmBackupsGrpc.SwarmBackupsBlockingStub swarmBackups(String socket) {
+    return SwarmBackupsGrpc.newBlockingStub(connect.apply(socket));
   }
 
   ImagesGrpc.ImagesBlockingStub images(String socket) {

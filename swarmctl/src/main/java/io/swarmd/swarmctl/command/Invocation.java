@@ -16,6 +16,7 @@ import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.LocalVolumesGrpc;
 import io.swarmd.api.v1.ProblemsGrpc;
 import io.swarmd.api.v1.RoutesGrpc;
+import io.swarmd.api.v1.SwarmBackupsGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.UsageGrpc;
 import io.swarmd.api.v1.VolumeHomesGrpc;
@@ -106,6 +107,11 @@ public final class Invocation {
   /** Creates backups; only managers of swarmd have this service. */
   public BackupGrpc.BackupBlockingStub backup() {
     return session.backup(socket);
+  }
+
+  /** The backups that managers make by themselves. */
+  public SwarmBackupsGrpc.SwarmBackupsBlockingStub swarmBackups() {
+    return session.swarmBackups(socket);
   }
 
   /** Images of all nodes; only managers of swarmd have this service. */

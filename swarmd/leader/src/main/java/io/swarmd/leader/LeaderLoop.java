@@ -37,6 +37,8 @@ import io.swarmd.orchestrator.schedule.TaskCommands;
 import io.swarmd.orchestrator.schedule.TimeLimits;
 import io.swarmd.orchestrator.startorder.StartGate;
 import io.swarmd.orchestrator.sticky.SlotHomes;
+import io.swarmd.orchestrator.swarmbackup.BackupKeepers;
+import io.swarmd.orchestrator.swarmbackup.SwarmBackups;
 import io.swarmd.scheduler.Scheduler;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
@@ -87,13 +89,14 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
    * @param use what tasks use, as their nodes have reported it
    * @param requests what tasks have counted, for updates that go by their share of errors
    * @param hosts make the certificates of routes
+   * @param keepers make backups of the swarm
    * @param images lists and removes the images of nodes
    * @param webhook sends messages about problems
    * @param problems finds those of routes and backups
    */
   public record Settings(SecureRandom secrets, Duration networkKeyPeriod, CertificateIssuer.Source issuers,
       ExternalAuthorities authorities, AllocatorSettings allocation, DriverControllers drivers, TaskCommands commands,
-      TaskUse use, RequestCounts requests, HostAuthorities hosts, ImagesOnNodes images,
+      TaskUse use, RequestCounts requests, HostAuthorities hosts, ImagesOnNodes images, BackupKeepers keepers,
       Webhook.Sender webhook, HiddenProblems problems) {}
 
   /**
@@ -128,6 +131,8 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
         new LeaderLoop("volumes", shared, () -> new VolumeLoop(settings.drivers())),
         new LeaderLoop("volume-enforcer", shared, VolumeEnforcer::new),
         new LeaderLoop("image-pruning", shared, () -> new ImagePruning(settings.images()), Release.FOURTH),
+        new LeaderLoop("swarm-backups", shared, () -> new SwarmBackups(managers, settings.keepers(), settings.secrets()),
+            Release.FOURTH),
         // These two act only on routes, which cannot be stored beside older managers.
         new LeaderLoop("doors", shared, () -> new DoorService(shared.random())),
         new LeaderLoop("route-certificates", shared, () -> new CertificateLoop(settings.hosts())),

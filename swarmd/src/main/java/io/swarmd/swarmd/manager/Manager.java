@@ -7,9 +7,14 @@ import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
+import io.swarmd.api.v1.BackupGrpc;
 import io.swarmd.api.v1.DriverAnswer;
 import io.swarmd.api.v1.DriverCall;
+import io.swarmd.api.v1.KeepBackupRequest;
+import io.swarmd.api.v1.KeptBackups;
 import io.swarmd.api.v1.OpenConnection;
 import io.swarmd.controlapi.forward.LeaderChannels;
 import io.swarmd.controlapi.forward.LeaderProxy;
@@ -29,6 +34,7 @@ import io.swarmd.dispatcher.move.VolumeMovesService;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.authorization.Authorization;
 import io.swarmd.identity.certificate.NodeCredentials;
+import io.swarmd.identity.restic.Restic;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.ControlSocket;
 import io.swarmd.identity.transport.NodeChannels;
@@ -42,6 +48,7 @@ import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.proto.AuditReporter;
 import io.swarmd.raftstore.RaftLog;
 import io.swarmd.raftstore.RaftSettings;
+import io.swarmd.raftstore.backup.BackupKeeper;
 import io.swarmd.store.Store;
 import io.swarmd.store.Table;
 import io.swarmd.store.group.ManagerGroup;
@@ -87,6 +94,7 @@ import org.slf4j.LoggerFactory;
 public final class Manager implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Manager.class);
+  private static final int BACKUP_MINUTES = 30;
   private static final int STOP_SECONDS = 8;
   private static final int LAST_ANSWERS_SECONDS = 1;
   /** An election would take about as long, so waiting longer for a transfer is useless. */
@@ -135,6 +143,7 @@ public final class Manager implements AutoCloseable {
           raft.log()::readBarrier, settings.self()));
       connections = undo.keep(
           new ConnectionParts(environment, loops, store, raft.group(), settings.controlSocket()));
+      parts.keepBackupsBy(new BackupKeeper(settings.directory().path().resolve("backups"), Restic::new));
       auditServices = List.of(new AuditService(store, audit), new ReportService(loops, store));
       volumeServices = parts.volumeServices(new NodeVolumeCalls(connections.rpc)::ask);
       audited = new AuditedCalls(store, AuditReporter.to(connections.leader));
@@ -151,7 +160,7 @@ public final class Manager implements AutoCloseable {
               settings.availability()),
           Stream.concat(connections.leaderParts(store).stream(),
               parts.leaderParts(connections::callDriver, connections.rpc::exec,
-                  new ImagesOnNodes(connections.images::list, connections.images::remove)).stream()).toList()));
+                  new ImagesOnNodes(connections.images::list, connections.images::remove), this::keepBackup).stream()).toList()));
       Authorization gate = Authorization.remote(() -> identity.current().organization(), this::isRemoved);
       remote = serveRemote(settings, gate);
       undo.keep(remote::shutdownNow);
@@ -212,6 +221,20 @@ public final class Manager implements AutoCloseable {
   private BindableService behind(ServerInterceptor proxy, BindableService service) {
     ServerServiceDefinition intercepted = ServerInterceptors.intercept(service, parts.access(), proxy, audited);
     return () -> intercepted;
+  }
+
+  /** This manager asks itself by its socket, as it may not reach its own address. */
+  private CompletableFuture<KeptBackups> keepBackup(Member manager, String target) {
+    Channel channel = manager.raftId() == raft.group().ownRaftId() ? connections.leader : links.to(manager);
+    return CompletableFuture.supplyAsync(() -> {
+      try {
+        return BackupGrpc.newBlockingStub(channel).withDeadlineAfter(BACKUP_MINUTES, TimeUnit.MINUTES)
+            .keepBackup(KeepBackupRequest.newBuilder().setTarget(target).build());
+      } catch (StatusRuntimeException failed) {
+        throw new IllegalStateException(failed.getStatus().getCode() == Status.Code.FAILED_PRECONDITION
+            ? failed.getStatus().getDescription() : "the manager does not answer", failed);
+      }
+    }, Thread::startVirtualThread);
   }
 
   private boolean isRemoved(String nodeId) {

@@ -14,6 +14,7 @@ import io.swarmd.controlapi.ResourceAllocatorService;
 import io.swarmd.controlapi.access.AccessCheck;
 import io.swarmd.controlapi.access.AccessService;
 import io.swarmd.controlapi.backup.BackupTargetsService;
+import io.swarmd.controlapi.backup.SwarmBackupsService;
 import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeHomesService;
 import io.swarmd.controlapi.home.VolumeNodes;
@@ -48,6 +49,8 @@ import io.swarmd.membership.service.RaftMembershipService;
 import io.swarmd.membership.service.RaftService;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.orchestrator.schedule.TaskCommands;
+import io.swarmd.orchestrator.swarmbackup.BackupKeepers;
+import io.swarmd.raftstore.backup.BackupKeeper;
 import io.swarmd.raftstore.backup.BackupService;
 import io.swarmd.scheduler.waiting.CapacityService;
 import io.swarmd.scheduler.waiting.WaitingService;
@@ -100,6 +103,7 @@ final class ManagerParts implements AutoCloseable {
   private final UsageTracker usage;
   /** For loops that one change wakes together: they share a thread while they have little to do. */
   private final Environment together;
+  private Optional<BackupKeeper> keeper = Optional.empty();
 
   /**
    * The parts of one manager.
@@ -154,8 +158,14 @@ final class ManagerParts implements AutoCloseable {
         new CapacityService(store, workers),
         UsageServices.reports(usage),
         UsageServices.lists(usage),
+        new SwarmBackupsService(lasting, store, group, workers),
         new BackupService(environment, store::view,
-            () -> group.members().stream().map(ManagerGroup.Member::address).toList(), barrier, workers));
+            () -> group.members().stream().map(ManagerGroup.Member::address).toList(), barrier, workers, keeper));
+  }
+
+  /** Call this before {@link #services}. */
+  void keepBackupsBy(BackupKeeper own) {
+    keeper = Optional.of(own);
   }
 
   /** The services for local volumes, which both serve too. */
@@ -176,11 +186,12 @@ final class ManagerParts implements AutoCloseable {
   }
 
   /** @param drivers make cluster volumes */
-  List<Leadership.Part> leaderParts(DriverControllers drivers, TaskCommands commands, ImagesOnNodes images) {
+  List<Leadership.Part> leaderParts(DriverControllers drivers, TaskCommands commands, ImagesOnNodes images,
+      BackupKeepers keepers) {
     List<Leadership.Part> parts = new ArrayList<>();
     LeaderLoop.Settings settings = new LeaderLoop.Settings(
         new SecureRandom(), KEY_PERIOD, CertificateIssuer.Source.KEY, externals, self.allocation(),
-        drivers.whileLeading(store), commands, usage, usage.requests(), new AcmeAuthorities(), images,
+        drivers.whileLeading(store), commands, usage, usage.requests(), new AcmeAuthorities(), images, keepers,
         new HttpWebhook(workers), new HiddenProblems(usage.doors()::addTo));
     for (LeaderLoop loop : LeaderLoop.all(environment, together, group, settings)) {
       parts.add(new Leadership.Part(loop.name(), term -> loop.start(store, term, metrics)::run));

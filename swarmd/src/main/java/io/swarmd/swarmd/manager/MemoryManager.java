@@ -17,6 +17,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.Metrics;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.orchestrator.schedule.TaskCommands;
+import io.swarmd.orchestrator.swarmbackup.BackupKeepers;
 import io.swarmd.store.ReplicatedLog;
 import io.swarmd.store.Store;
 import io.swarmd.store.Transaction;
@@ -77,7 +78,7 @@ public final class MemoryManager implements AutoCloseable {
           new ManagerParts.Self(identity, new HostAndPort("127.0.0.1", 0), AllocatorSettings.DEFAULTS,
               NodeCertificateService.LATE_RENEWAL)));
       List<Leadership.Part> leading = new ArrayList<>(
-          parts.leaderParts(DriverControllers.NONE, TaskCommands.NONE, ImagesOnNodes.NONE));
+          parts.leaderParts(DriverControllers.NONE, TaskCommands.NONE, ImagesOnNodes.NONE, BackupKeepers.NONE));
       leading.add(new Leadership.Part("news", term -> {
         leads.run();
         return () -> {};

@@ -31,6 +31,7 @@ final class MetricNames {
       Map.entry("swarm_control_loop_restarts_total", "How often a loop of the leader started over from the state."),
       Map.entry("swarm_control_loop_run_seconds", "One run of a loop of the leader."),
       Map.entry("swarm_dispatcher_scheduling_delay_seconds", "From making a task until it runs."),
+      Map.entry("swarm_manager_backup_problem", "1 while the backup of the swarm to a place has failed or is overdue."),
       Map.entry("swarm_manager_configs_total", "Configs in the swarm."),
       Map.entry("swarm_manager_leader", "Whether this manager leads."),
       Map.entry("swarm_manager_networks_total", "Networks in the swarm."),

@@ -10,8 +10,10 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.api.v1.BackupPlace;
 import io.swarmd.api.v1.RouteStatus;
 import io.swarmd.identity.certificate.NodeCredentials;
+import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -59,7 +62,12 @@ public final class SwarmCollector implements MultiCollector {
     List<ServiceTally.Reading> services = leads ? tally.services() : List.of();
     Optional<StoreView> led = cluster.filter(view -> leads);
     List<RouteStatus> routes = led.map(view -> new RouteHealth(view, Instant.now()).routes()).orElse(List.of());
+    List<BackupPlace> backups =
+        SwarmBackupRecord.read(led.flatMap(view -> view.get(Table.RESOURCE, SwarmBackupRecord.ID))).getPlacesList();
     return MetricSnapshots.of(
+        gauge("swarm_manager_backup_problem", backups.stream().collect(Collectors.toMap(SwarmBackupRecord::describe,
+                place -> SwarmBackupRecord.problem(place, Instant.now()).isPresent() ? 1 : 0, Math::max))
+            .entrySet().stream().map(place -> point(Labels.of("place", place.getKey()), place.getValue()))),
         gauge("swarm_route_problem", routes.stream().map(route -> point(of(route), route.getProblem().isEmpty() ? 0 : 1))),
         gauge("swarm_route_certificate_expiry_seconds", routes.stream().filter(RouteStatus::hasExpiresAt)
             .map(route -> point(of(route), (double) route.getExpiresAt().getSeconds()))),

@@ -42,7 +42,7 @@ public final class DurableFile {
   }
 
   /** Renames, replacing any existing file, and syncs the directory to disk. */
-  static void rename(Path from, Path to) throws IOException {
+  public static void rename(Path from, Path to) throws IOException {
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     try (FileChannel directory = FileChannel.open(to.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
       directory.force(true);

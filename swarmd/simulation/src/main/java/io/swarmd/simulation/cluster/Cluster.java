@@ -32,6 +32,7 @@ import io.swarmd.simulation.network.Network;
 import io.swarmd.simulation.network.SimulatedConnections;
 import io.swarmd.simulation.observe.Observer;
 import io.swarmd.simulation.storage.Disks;
+import io.swarmd.simulation.storage.SimulatedBackups;
 import io.swarmd.simulation.storage.SimulatedImages;
 import io.swarmd.store.Table;
 import io.swarmd.store.group.ManagerGroup.Member;
@@ -71,6 +72,7 @@ public class Cluster implements Managers {
   private final SimulatedGroup group;
   private final Disks disks;
   private final SimulatedImages images;
+  private final SimulatedBackups backups;
   private final List<SimulatedManager> managers = new ArrayList<>();
   private final List<SimulatedWorker> workers = new ArrayList<>();
   /** When the last leader crashed. Elections forced by the simulation do not change it. */
@@ -86,12 +88,14 @@ public class Cluster implements Managers {
     this.acme = new SimulatedAcme(environment);
     this.group = new SimulatedGroup(environment, managerCount, faults);
     this.images = new SimulatedImages(environment, network);
+    this.backups = new SimulatedBackups(environment, network);
     this.disks = new Disks(environment, observer, this::isMember);
     for (int i = 0; i < managerCount; i++) {
       Members members = new Members(i + 1, this::members, () -> ledUntil);
       String place = SimulatedManager.place(i);
       managers.add(new SimulatedManager(
-          environment, group, i, members, (node, call) -> callDriver(place, node, call), acme, images.from(place), observer));
+          environment, group, i, members, (node, call) -> callDriver(place, node, call), acme, images.from(place),
+          backups.from(place), observer));
     }
   }
 
@@ -244,6 +248,10 @@ public class Cluster implements Managers {
 
   public SimulatedImages images() {
     return images;
+  }
+
+  public SimulatedBackups backups() {
+    return backups;
   }
 
   public Disks disks() {

@@ -12,6 +12,7 @@ import io.swarmd.leader.LeaderLoop;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SharedLoop;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
+import io.swarmd.orchestrator.swarmbackup.BackupKeepers;
 import io.swarmd.simulation.certificate.SimulatedIssuer;
 import io.swarmd.simulation.machine.ProcessEnvironment;
 import io.swarmd.simulation.observe.Observer;
@@ -39,7 +40,7 @@ final class Leadership {
   private Optional<Dispatcher> dispatcher = Optional.empty();
 
   Leadership(ProcessEnvironment environment, Store store, ManagerGroup group, String nodeId, DriverControllers drivers,
-      HostAuthorities hosts, ImagesOnNodes images, UsageTracker usage, Observer observer) {
+      HostAuthorities hosts, ImagesOnNodes images, BackupKeepers keepers, UsageTracker usage, Observer observer) {
     this.environment = environment;
     this.store = store;
     this.group = group;
@@ -48,7 +49,7 @@ final class Leadership {
     this.loops = LeaderLoop.all(environment, new SharedLoop(environment, "loops"), group, new LeaderLoop.Settings(
         new Secrets(environment.random()), NetworkKeyRotation.PERIOD, SimulatedIssuer::of,
         ExternalAuthorities.unreachable(), AllocatorSettings.DEFAULTS,
-        drivers.whileLeading(store), this::runCommand, usage, usage.requests(), hosts, images,
+        drivers.whileLeading(store), this::runCommand, usage, usage.requests(), hosts, images, keepers,
         observer::webhookIsCalled, new HiddenProblems(usage.doors()::addTo)));
     store.onLeadership(environment.newLoop("leadership"), this::changed);
   }

@@ -17,6 +17,7 @@ import io.swarmd.identity.Caller;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
+import io.swarmd.orchestrator.swarmbackup.BackupKeepers;
 import io.swarmd.simulation.machine.ProcessEnvironment;
 import io.swarmd.simulation.observe.Observer;
 import io.swarmd.store.group.ManagerGroup;
@@ -42,6 +43,7 @@ public final class SimulatedManager {
   private final DriverControllers drivers;
   private final HostAuthorities hosts;
   private final ImagesOnNodes images;
+  private final BackupKeepers keepers;
   private final Observer observer;
   private Duration clockShift = Duration.ZERO;
   private Optional<Running> running = Optional.empty();
@@ -51,7 +53,7 @@ public final class SimulatedManager {
       NetworkFeed networks, NodeCertificateService certificates, UsageTracker usage) {}
 
   SimulatedManager(SimulatedEnvironment machine, SimulatedGroup group, int member, ManagerGroup members,
-      DriverControllers drivers, HostAuthorities hosts, ImagesOnNodes images, Observer observer) {
+      DriverControllers drivers, HostAuthorities hosts, ImagesOnNodes images, BackupKeepers keepers, Observer observer) {
     this.machine = machine;
     this.group = group;
     this.member = member;
@@ -59,6 +61,7 @@ public final class SimulatedManager {
     this.drivers = drivers;
     this.hosts = hosts;
     this.images = images;
+    this.keepers = keepers;
     this.observer = observer;
   }
 
@@ -82,7 +85,7 @@ public final class SimulatedManager {
     ProcessEnvironment process = new ProcessEnvironment(machine, clockShift);
     LocalStore store = LocalStore.start(process, group.log(member), Metrics.NONE);
     UsageTracker usage = new UsageTracker(process, store);
-    Leadership leadership = new Leadership(process, store, members, place(), drivers, hosts, images, usage, observer);
+    Leadership leadership = new Leadership(process, store, members, place(), drivers, hosts, images, keepers, usage, observer);
     ControlService control =
         new ControlService(process, observer.storeOf("control-api", store), members, Runnable::run);
     NetworkFeed networks = new NetworkFeed(process, store, NetworkLimits.standard());

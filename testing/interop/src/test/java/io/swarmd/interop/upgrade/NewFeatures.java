@@ -54,7 +54,8 @@ final class NewFeatures {
       "volume create dataROUND --driver folders",
       "access apply FOLDER/access.yml",
       "access off --force").map(command -> new Feature(Release.THIRD, command)),
-      Stream.of("volume home --force localROUND m1", "cluster update default --acme-email rROUND@example.com",
+      Stream.of("volume home --force localROUND m1", "cluster backup-keys",
+          "cluster update default --acme-email rROUND@example.com",
           "service create --name routedROUND --replicas 0 --network safeROUND --label swarmd.route=rROUND.test" + TASK,
           "service create --name zonedROUND --replicas 0 --label swarm.cronjob.enable=true --label swarm.cronjob.schedule=@daily"
               + " --label swarmd.schedule.zone=Asia/Tokyo" + TASK,

@@ -1,0 +1,91 @@
+package io.swarmd.model.backup;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.swarmd.api.Annotations;
+import io.swarmd.api.Extension;
+import io.swarmd.api.Resource;
+import io.swarmd.api.Secret;
+import io.swarmd.api.v1.BackupKeys;
+import io.swarmd.api.v1.BackupPlace;
+import io.swarmd.api.v1.SwarmBackupState;
+import io.swarmd.model.secret.InternalSecrets;
+import io.swarmd.model.time.WireTime;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+
+/** What managers store of the backups that they make of the swarm by themselves, and the rules for these. Pure. */
+public final class SwarmBackupRecord {
+
+  /** Of the resource, and its kind. */
+  public static final String ID = "swarmd.swarm-backups";
+  /** Of the internal secret with the restore key. */
+  public static final String KEY_ID = ID + ".key";
+  public static final Extension EXTENSION = Extension.newBuilder().setId(ID).setAnnotations(Annotations.newBuilder().setName(ID))
+      .setDescription("The backups of the swarm that managers have made").build();
+
+  public static final Duration PERIOD = Duration.ofHours(12);
+  /** In each place. */
+  public static final int KEPT = 5;
+
+  private static final Duration RETRY = Duration.ofMinutes(10);
+  private static final Duration GRACE = Duration.ofHours(1);
+  private static final int KEY_BYTES = 32;
+
+  private SwarmBackupRecord() {}
+
+  public static SwarmBackupState read(Optional<Resource> stored) {
+    try {
+      return stored.isEmpty() ? SwarmBackupState.getDefaultInstance() : stored.get().getPayload().unpack(SwarmBackupState.class);
+    } catch (InvalidProtocolBufferException changedByUsers) {
+      return SwarmBackupState.getDefaultInstance();
+    }
+  }
+
+  /** The resource to store. */
+  public static Resource with(SwarmBackupState state, Optional<Resource> stored) {
+    return stored.map(Resource::toBuilder).orElseGet(() -> Resource.newBuilder().setId(ID).setKind(ID)
+        .setAnnotations(Annotations.newBuilder().setName(ID))).setPayload(Any.pack(state)).build();
+  }
+
+  /** The secret with a new restore key. A swarm keeps its first one, since users have a copy of it. */
+  public static Secret newKey(SecureRandom random) {
+    byte[] key = new byte[KEY_BYTES];
+    random.nextBytes(key);
+    return InternalSecrets.with(KEY_ID, BackupKeys.newBuilder()
+        .setRestoreKey("SWMKEY-1-" + Base64.getEncoder().withoutPadding().encodeToString(key)).build(), Optional.empty());
+  }
+
+  /** Empty if there is none yet. */
+  public static String key(Optional<Secret> stored) {
+    return InternalSecrets.read(stored, BackupKeys.getDefaultInstance()).getRestoreKey();
+  }
+
+  /** When a place gets its next try. A clock that was set back delays nothing. */
+  public static Instant nextTry(BackupPlace place, long requests, Instant now) {
+    Instant next = place.getError().isEmpty() ? WireTime.instant(place.getDueAt())
+        : WireTime.instant(place.getTriedAt()).plus(RETRY);
+    return place.getRequests() < requests || next.isAfter(now.plus(PERIOD).plus(GRACE)) ? now : next;
+  }
+
+  /** Such as "manager m1" or "target offsite". */
+  public static String describe(BackupPlace place) {
+    return (place.getNodeId().isEmpty() ? "target " : "manager ") + place.getName();
+  }
+
+  /** What needs a look: one text for each place whose backup has failed or is overdue. */
+  public static List<String> problems(SwarmBackupState state, Instant now) {
+    return state.getPlacesList().stream().flatMap(place -> problem(place, now).stream()).toList();
+  }
+
+  /** The text does not change while time passes. */
+  public static Optional<String> problem(BackupPlace place, Instant now) {
+    String what = "the backup of the swarm to " + describe(place);
+    return !place.getError().isEmpty() ? Optional.of(what + " failed: " + place.getError())
+        : Optional.of(what + " is overdue").filter(_ -> now.isAfter(WireTime.instant(place.getDueAt()).plus(GRACE)));
+  }
+}

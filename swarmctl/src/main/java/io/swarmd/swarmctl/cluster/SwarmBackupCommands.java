@@ -1,0 +1,124 @@
+package io.swarmd.swarmctl.cluster;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.v1.BackupKeys;
+import io.swarmd.api.v1.BackupPlace;
+import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.api.v1.GetBackupKeysRequest;
+import io.swarmd.api.v1.KeptBackup;
+import io.swarmd.api.v1.ListSwarmBackupsRequest;
+import io.swarmd.api.v1.RequestSwarmBackupRequest;
+import io.swarmd.api.v1.SwarmBackupState;
+import io.swarmd.model.backup.SwarmBackupRecord;
+import io.swarmd.model.release.Need;
+import io.swarmd.swarmctl.command.ArgumentRule;
+import io.swarmd.swarmctl.command.Command;
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Flag;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.Output;
+import io.swarmd.swarmctl.listing.Listing;
+import io.swarmd.swarmctl.lookup.Lookup;
+import io.swarmd.swarmctl.service.LeaderRelease;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+/** The commands for the backups that managers make by themselves (docs/operate/recovery.md). */
+final class SwarmBackupCommands {
+
+  private static final Flag NOW = Flag.toggle("--now", "first make a backup on every manager and in every target, and wait for it");
+  private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
+  private static final Set<Status.Code> WITHOUT_LEADER = Set.of(Status.Code.UNAVAILABLE, Status.Code.UNKNOWN);
+  private static final int LOOKS_WITHOUT_LEADER = 20;
+
+  private record Row(BackupPlace place, KeptBackup backup) {}
+
+  private static final Listing<Row> BACKUPS = Listing.<Row>of(2, row -> row.backup.getName(),
+          row -> Output.json(row.place.toBuilder().clearBackups().addBackups(row.backup).build()))
+      .column("Place", row -> SwarmBackupRecord.describe(row.place))
+      .column("Backup", row -> row.backup.getName())
+      .age("Taken", row -> row.backup.getTakenAt());
+
+  private SwarmBackupCommands() {}
+
+  static Command list() {
+    return Command.of("backups", "List the backups of the swarm that managers make twice a day, or make one now", "",
+        ArgumentRule.none("backups command takes no arguments"), BACKUPS.flags(NOW), SwarmBackupCommands::show);
+  }
+
+  static Command keys() {
+    return Command.of("backup-keys", "Show the keys that a restore needs, as lines for a shell", "[target name]",
+        ArgumentRule.most(1, "backup-keys command takes at most 1 argument"), List.of(), SwarmBackupCommands::showKeys);
+  }
+
+  private static SwarmBackupState state(Invocation in) {
+    return LeaderRelease.call(in, Need.SWARM_BACKUPS,
+        () -> in.swarmBackups().listSwarmBackups(ListSwarmBackupsRequest.getDefaultInstance()));
+  }
+
+  private static void show(Invocation in) {
+    boolean failed = in.on(NOW.name()) && make(in).getPlacesList().stream().anyMatch(place -> !place.getError().isEmpty());
+    BACKUPS.show(in, () -> {
+      SwarmBackupState state = state(in);
+      in.warn(SwarmBackupRecord.problems(state, in.now()));
+      if (state.getPlacesCount() == 0) {
+        in.err().println("No backup yet: the first is made 10 minutes after a leader begins, or by " + NOW.name() + ".");
+      } else if (!state.hasKeysShownAt()) {
+        in.warn(List.of("nobody has the keys of these backups yet: keep what \"swarmctl cluster backup-keys\" prints"));
+      }
+      return state.getPlacesList().stream()
+          .flatMap(place -> place.getBackupsList().stream().map(backup -> new Row(place, backup))).toList();
+    });
+    if (failed) {
+      throw new CommandException("not every place has got the backup");
+    }
+  }
+
+  /** The request is stored, so the next leader goes on with it. */
+  private static SwarmBackupState make(Invocation in) {
+    SwarmBackupState state = LeaderRelease.call(in, Need.SWARM_BACKUPS,
+        () -> in.swarmBackups().requestSwarmBackup(RequestSwarmBackupRequest.getDefaultInstance()));
+    long wanted = state.getRequests();
+    int failures = 0;
+    while (state.getPlacesCount() == 0 || state.getPlacesList().stream().anyMatch(place -> place.getRequests() < wanted)) {
+      in.sleep(LOOK_AGAIN);
+      try {
+        state = state(in);
+      } catch (StatusRuntimeException failed) {
+        if (!WITHOUT_LEADER.contains(failed.getStatus().getCode()) || ++failures > LOOKS_WITHOUT_LEADER) {
+          throw failed;
+        }
+      }
+    }
+    return state;
+  }
+
+  private static void showKeys(Invocation in) {
+    BackupKeys keys = LeaderRelease.call(in, Need.SWARM_BACKUPS,
+        () -> in.swarmBackups().getBackupKeys(GetBackupKeysRequest.getDefaultInstance()));
+    List<BackupTarget> targets = keys.getTargetsList().stream()
+        .filter(target -> in.arguments().isEmpty() || target.getName().equals(in.argument())).toList();
+    if (targets.isEmpty() && !in.arguments().isEmpty()) {
+      throw Lookup.unknown("backup target", in.argument(),
+          () -> keys.getTargetsList().stream().map(BackupTarget::getName).toList());
+    }
+    line(in, "RESTORE_KEY", keys.getRestoreKey());
+    line(in, "UNLOCK_KEY", UnlockKey.key(in));
+    for (BackupTarget target : targets) {
+      in.out().println("# target " + target.getName());
+      line(in, "RESTIC_REPOSITORY", target.getRepository());
+      line(in, "RESTIC_PASSWORD", target.getPassword());
+      line(in, "AWS_ACCESS_KEY_ID", target.getAccessKeyId());
+      line(in, "AWS_SECRET_ACCESS_KEY", target.getSecretAccessKey());
+      line(in, "AWS_DEFAULT_REGION", target.getRegion());
+    }
+  }
+
+  private static void line(Invocation in, String variable, String value) {
+    if (!value.isEmpty()) {
+      in.out().println("export " + variable + "='" + value.replace("'", "'\\''") + "'");
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package io.swarmd.simulation.storage;
+
+import io.swarmd.api.v1.KeptBackup;
+import io.swarmd.api.v1.KeptBackups;
+import io.swarmd.loop.Environment;
+import io.swarmd.loop.EventLoop;
+import io.swarmd.model.backup.SwarmBackupRecord;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.orchestrator.swarmbackup.BackupKeepers;
+import io.swarmd.simulation.network.Network;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/** The backups of the swarm on managers and in targets, each by its name. A backup takes time. */
+public final class SimulatedBackups {
+
+  private static final Duration WORK = Duration.ofSeconds(5);
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+
+  private final Environment environment;
+  private final EventLoop loop;
+  private final Network network;
+  private final Map<String, List<KeptBackup>> places = new TreeMap<>();
+  private final Set<String> failing = new TreeSet<>();
+
+  public SimulatedBackups(Environment environment, Network network) {
+    this.environment = environment;
+    this.loop = environment.newLoop("backups");
+    this.network = network;
+  }
+
+  /** All that a place ever got. */
+  public List<KeptBackup> in(String place) {
+    return places.computeIfAbsent(place, _ -> new ArrayList<>());
+  }
+
+  /** The places that take no backups, to read and to change. */
+  public Set<String> failing() {
+    return failing;
+  }
+
+  /** How a leader reaches the managers. */
+  public BackupKeepers from(String leader) {
+    return (manager, target) -> {
+      CompletableFuture<KeptBackups> answer =
+          network.call(leader, manager.nodeId(), () -> keep(target.isEmpty() ? manager.nodeId() : target));
+      loop.schedule(LIMIT, () -> answer.completeExceptionally(new IllegalStateException("the manager does not answer")));
+      return answer;
+    };
+  }
+
+  private CompletableFuture<KeptBackups> keep(String place) {
+    CompletableFuture<KeptBackups> answer = new CompletableFuture<>();
+    loop.schedule(WORK, () -> {
+      List<KeptBackup> all = in(place);
+      if (failing.contains(place)) {
+        answer.completeExceptionally(new IllegalStateException("no space left"));
+        return;
+      }
+      all.add(KeptBackup.newBuilder().setName("backup-" + all.size()).setTakenAt(WireTime.timestamp(environment.now())).build());
+      answer.complete(KeptBackups.newBuilder()
+          .addAllBackups(all.subList(Math.max(0, all.size() - SwarmBackupRecord.KEPT), all.size())).build());
+    });
+    return answer;
+  }
+}
