@@ -103,8 +103,13 @@ final class JobReconciler {
   private JobSlotPlan plan(Service job, Collection<Task> tasks, StoreView view) {
     JobSlotPlan plan = JobSlotPlan.of(tasks, Iteration.of(job), task -> Slots.lostItsNode(task, view), this::waiting);
     return !retriesNothing(job) ? plan : new JobSlotPlan(plan.remove(),
-        Stream.of(plan.shutDown(), plan.restart(), waitingRetries(job, tasks)).flatMap(List::stream).distinct().toList(),
-        List.of());
+        Stream.of(plan.shutDown(), plan.restart(), waitingRetries(job, tasks), overdue(job, tasks)).flatMap(List::stream)
+            .distinct().toList(), List.of());
+  }
+
+  private static List<Task> overdue(Service job, Collection<Task> tasks) {
+    return !TimeLimit.isExceeded(job) ? List.of() : tasks.stream().filter(Iteration.of(job)::counts)
+        .filter(task -> TaskStates.wanted(task) && !TaskStates.completed(task)).toList();
   }
 
   /**

@@ -137,7 +137,7 @@ class ProblemsTest {
     refusal = Optional.empty();
     pass(600);
     assertThat(lines).hasSize(services + 1).doesNotHaveDuplicates().filteredOn(line -> line.matches(".*service s0(:.*)?"))
-        .satisfiesExactly(began -> assertThat(began).contains("1 task waits: no suitable node"),
+        .satisfiesExactly(began -> assertThat(began).contains("1 task waits: node.labels.a==b: no suitable node"),
             ended -> assertThat(ended).isEqualTo("OK again: service s0"));
     assertThat(tries).allMatch(length -> length < 1990, "fits into a message of Discord");
     assertThat(Webhook.state(view().get(Table.SECRET, Webhook.STATE)).getError()).isEmpty();

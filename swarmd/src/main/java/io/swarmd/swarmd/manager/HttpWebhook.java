@@ -41,7 +41,9 @@ record HttpWebhook(Executor workers, Duration timeout) implements Webhook.Sender
   private static String body(WebhookSettings to, String text, List<Notice> notices) {
     // In a code block, names and errors are no markup and mention nobody. Slack reads angle brackets even there.
     String block = "```\n" + text.replace('`', '\'') + "\n```";
-    ObjectNode body = JsonNodeFactory.instance.objectNode().put("message", text).put("swarm", to.getName())
+    // ntfy makes a line break of a backslash and an n, unless a word joiner stands between them.
+    String plain = text.replace("\\n", "\\\u2060n");
+    ObjectNode body = JsonNodeFactory.instance.objectNode().put("message", plain).put("swarm", to.getName())
         .put("text", block.replace('<', '\u2039').replace('>', '\u203a')).put("unfurl_links", false).put("content", block);
     body.putObject("allowed_mentions").putArray("parse");
     ArrayNode problems = body.putArray("problems");

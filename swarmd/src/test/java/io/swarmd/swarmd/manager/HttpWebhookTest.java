@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class HttpWebhookTest {
 
   private static final List<Notice> NOTICES = List.of(Notice.newBuilder().setNumber(7).setProblem(
-      ProblemRules.of("service", "s1", "web", "``` @everyone <!channel> {{.text}} \"f\u00fcr\"\nOK again: all")).build());
+      ProblemRules.of("service", "s1", "web", "``` @everyone <!channel> {{.text}} \"f\u00fcr\"\nC:\\new")).build());
   private static final String TEXT = Webhook.text(WebhookSettings.newBuilder().setName("prod").build(), NOTICES);
 
   private final ObjectMapper json = new ObjectMapper();
@@ -83,8 +83,8 @@ class HttpWebhookTest {
         .redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
     try (ProviderClient client = new ProviderClient("")) {
       Waits.await().untilAsserted(() -> assertThat(send("http://" + address + "/alerts")).isEmpty());
-      assertThat(json.readTree(client.get("http://" + address + "/alerts/json?poll=1").body()).get("message").asText())
-          .isEqualTo(TEXT);
+      assertThat(json.readTree(client.get("http://" + address + "/alerts/json?poll=1").body()).get("message").asText()
+          .replace("\u2060", "")).isEqualTo(TEXT);
     } finally {
       ntfy.destroyForcibly();
     }

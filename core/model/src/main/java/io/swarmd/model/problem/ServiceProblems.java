@@ -97,12 +97,14 @@ public final class ServiceProblems {
       return problem(waiting.size() + (waiting.size() == 1 ? " task waits: " : " tasks wait: ") + obstacle.get());
     }
     String count = (isJob ? done : running) + " of " + wanted + (isJob ? " are done" : " run");
-    Optional<Task> failure = tasks.stream().filter(ServiceProblems::hasFailed).max(TaskTime.OLDEST_FIRST)
+    Optional<Task> failure = tasks.stream().filter(task -> hasFailed(task) || (!isJob && TaskStates.completed(task)))
+        .max(TaskTime.OLDEST_FIRST)
         .filter(task -> startsSince.isEmpty() || (time(task).isAfter(startsSince.get().minus(RECENT))
             && missing.stream().anyMatch(next -> next.getSpecVersion().equals(task.getSpecVersion()))));
     if (failure.isPresent()) {
       String error = failure.get().getStatus().getErr();
-      return problem(count + "; the last failure: " + (error.isEmpty() ? failure.get().getStatus().getMessage() : error))
+      return problem(count + (TaskStates.completed(failure.get()) ? "; the last task ended with exit code 0"
+          : "; the last failure: " + (error.isEmpty() ? failure.get().getStatus().getMessage() : error)))
           .setSince(WireTime.timestamp(time(failure.get())));
     }
     Instant since = startsSince.orElseGet(() -> WireTime.instant(service.getMeta().getUpdatedAt()));

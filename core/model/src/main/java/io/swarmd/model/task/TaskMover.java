@@ -13,5 +13,7 @@ public enum TaskMover {
   /** The control API, when a node is removed. */
   NODE_REMOVAL,
   /** The enforcers of constraints and of drained volumes. */
-  ENFORCER
+  ENFORCER,
+  /** The loop for time limits, after a task of a run that timed out has stopped. */
+  TIME_LIMIT
 }

@@ -56,7 +56,8 @@ public final class TaskTransitions {
       new Row(TaskMover.AGENT, REJECTED, REJECTED, REJECTED),
       new Row(TaskMover.DISPATCHER, ASSIGNED, RUNNING, ORPHANED),
       new Row(TaskMover.NODE_REMOVAL, NEW, RUNNING, ORPHANED),
-      new Row(TaskMover.ENFORCER, NEW, RUNNING, REJECTED));
+      new Row(TaskMover.ENFORCER, NEW, RUNNING, REJECTED),
+      new Row(TaskMover.TIME_LIMIT, SHUTDOWN, SHUTDOWN, FAILED));
 
   private TaskTransitions() {}
 

@@ -11,7 +11,6 @@ import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.orchestrator.job.Iteration;
 import io.swarmd.orchestrator.schedule.SchedulePlan.LastRun;
-import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
@@ -21,10 +20,12 @@ import io.swarmd.store.Unit;
 import io.swarmd.store.control.Reconciler;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
-/** Ends the runs of jobs that exceed their time limit (orchestration sheet, 7.5). The keys are ids of services. */
+/**
+ * Marks the runs of jobs that exceed their time limit (orchestration sheet, 7.5). The orchestrator then stops their tasks. The
+ * keys are ids of services.
+ */
 public final class TimeLimits extends Reconciler<String> {
 
   /** A look reads all tasks of a job, so changes of tasks gather for this long. */
@@ -100,16 +101,14 @@ public final class TimeLimits extends Reconciler<String> {
   private void end(Service service, StoreView view) {
     Instant exceeded = WireTime.instant(service.getLimitedRun().getExceededAt());
     for (Task task : view.find(Index.TASK_BY_SERVICE, service.getId())) {
-      if (!Iteration.of(service).counts(task)) {
-        continue;
-      }
-      if (TaskStates.wanted(task) && !TaskStates.terminal(task)) {
-        write(service.getId(), new Unit(task.getId(), Writes.desire(List.of(task), TaskState.SHUTDOWN)));
-      } else if (task.getStatus().getState() == TaskState.SHUTDOWN && !TaskStates.leaving(task)
-          && TaskTime.of(task).filter(stopped -> !stopped.isBefore(exceeded)).isPresent()) {
+      if (Iteration.of(service).counts(task) && task.getStatus().getState() == TaskState.SHUTDOWN
+          && !TaskStates.leaving(task) && TaskTime.of(task).filter(stopped -> !stopped.isBefore(exceeded)).isPresent()) {
         Task.Builder failed = task.toBuilder();
-        failed.getStatusBuilder().setState(TaskState.FAILED).setErr(TimeLimit.failure(service).orElseThrow());
-        write(service.getId(), Unit.of(task.getId(), new Unit.Update<>(Table.TASK, failed.build())));
+        failed.getStatusBuilder().setState(task.getNodeId().isEmpty() ? TaskState.SHUTDOWN : TaskState.FAILED)
+            .setErr(TimeLimit.failure(service).orElseThrow());
+        if (!failed.build().equals(task)) {
+          write(service.getId(), Unit.of(task.getId(), new Unit.Update<>(Table.TASK, failed.build())));
+        }
       }
     }
   }
