@@ -19,6 +19,8 @@ public final class FreeSpace {
   private static final long[] STEPS =
       {16, 50, 100, 200, 500, GIB, 2 * GIB, 5 * GIB, 10 * GIB, 20 * GIB, 50 * GIB, 100 * GIB, 200 * GIB, 500 * GIB, 1000 * GIB};
 
+  /** A property for tests, which must keep their images however full the disk of their machine is. */
+  private static final String NEVER_NEARLY_FULL = "swarmd.disk.never-nearly-full";
   private static final int NEARLY_FULL = 85;
   private static final int FULLEST = 95;
   private static final int USE_STEP = 5;
@@ -36,7 +38,9 @@ public final class FreeSpace {
     try {
       FileStore disk = Files.getFileStore(directory);
       long free = disk.getUsableSpace();
-      return addUse(addTo(node, free, directory.toString()), disk.getTotalSpace() - disk.getUnallocatedSpace(), free);
+      NodeDescription described = addTo(node, free, directory.toString());
+      return Boolean.getBoolean(NEVER_NEARLY_FULL) ? described
+          : addUse(described, disk.getTotalSpace() - disk.getUnallocatedSpace(), free);
     } catch (IOException unseen) {
       return node;
     }

@@ -52,6 +52,9 @@ class GuidesTest {
           if (page.steps().stream().anyMatch(step -> step.command().equals("bring-shop"))) {
             prepareShop();
           }
+          if (page.steps().stream().anyMatch(step -> step.command().startsWith("start-s3"))) {
+            Tools.need("weed", "restic", "pg_ctlcluster");
+          }
           reading.begin(page);
           if (writes) {
             reading.write(page);

@@ -28,7 +28,7 @@ record SwarmctlCall(String[] words, byte[] input) {
   private static final Pattern ALONE = Pattern.compile("(?s)([^|;&<>]*\\| )?swarmctl [^|;&<>]*");
   /** Options and commands that use files. These are on the machine, so such calls cannot run in this process. */
   private static final Pattern NAMES_FILE =
-      Pattern.compile(" (-o|--output|--file|--ca-cert|--ca-key|--restore-key-file"
+      Pattern.compile(" (-o|--output|--file|--ca-cert|--ca-key|--keys|--restore-key-file"
           + "|stack deploy|stack config|access apply|access test|--tlscacert) ");
   /** Commands that wait for services to stay stable run this many times faster. */
   private static final int FASTER = 10;

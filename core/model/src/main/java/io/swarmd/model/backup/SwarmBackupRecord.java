@@ -72,6 +72,11 @@ public final class SwarmBackupRecord {
     return place.getRequests() < requests || next.isAfter(now.plus(PERIOD).plus(GRACE)) ? now : next;
   }
 
+  /** It stays when a manager gets another name. */
+  public static String id(BackupPlace place) {
+    return place.getNodeId().isEmpty() ? TargetSecrets.id(place.getName()) : place.getNodeId();
+  }
+
   /** Such as "manager m1" or "target offsite". */
   public static String describe(BackupPlace place) {
     return (place.getNodeId().isEmpty() ? "target " : "manager ") + place.getName();
@@ -79,12 +84,13 @@ public final class SwarmBackupRecord {
 
   /** What needs a look: one text for each place whose backup has failed or is overdue. */
   public static List<String> problems(SwarmBackupState state, Instant now) {
-    return state.getPlacesList().stream().flatMap(place -> problem(place, now).stream()).toList();
+    return state.getPlacesList().stream().flatMap(place -> problem(place, now).stream())
+        .map(text -> "the backup of the swarm " + text).toList();
   }
 
-  /** The text does not change while time passes. */
+  /** Such as "to target offsite is overdue". The text does not change while time passes. */
   public static Optional<String> problem(BackupPlace place, Instant now) {
-    String what = "the backup of the swarm to " + describe(place);
+    String what = "to " + describe(place);
     return !place.getError().isEmpty() ? Optional.of(what + " failed: " + place.getError())
         : Optional.of(what + " is overdue").filter(_ -> now.isAfter(WireTime.instant(place.getDueAt()).plus(GRACE)));
   }

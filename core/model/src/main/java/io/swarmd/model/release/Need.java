@@ -14,7 +14,6 @@ import io.swarmd.api.v1.OidcProvider;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.TeamQuota;
 import io.swarmd.model.access.Policy;
-import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.label.KnownLabels;
@@ -46,6 +45,8 @@ public record Need(Release release, String what) {
   public static final Need VOLUME_HOMES = new Need(Release.FOURTH, "a home for a volume");
 
   public static final Need WEBHOOK = new Need(Release.FOURTH, "a webhook");
+
+  /** No write needs it: nobody asks for these backups, and older managers can hold their record and key, so they may join. */
   public static final Need SWARM_BACKUPS = new Need(Release.FOURTH, "a backup that managers make by themselves");
 
   public static final Need ROUTES = new Need(Release.FOURTH, "a setting for routes");
@@ -63,7 +64,6 @@ public record Need(Release release, String what) {
       case Service service -> ofLabels((Service) before, service.getSpec());
       case Network network when !NetworkTraits.encrypted((Network) before) && getsWireGuard(network, engines) ->
           third("WireGuard for network " + network.getSpec().getAnnotations().getName());
-      case Secret secret when secret.getId().equals(SwarmBackupRecord.KEY_ID) -> Optional.of(SWARM_BACKUPS);
       case Secret secret when DoorSecrets.is(secret) -> Optional.of(ROUTES);
       case Secret secret when TargetSecrets.is(secret) -> Optional.of(BACKUPS);
       case Secret secret when secret.getId().startsWith(Webhook.PREFIX) -> Optional.of(WEBHOOK);

@@ -2,6 +2,7 @@ package io.swarmd.store.problem;
 
 import io.swarmd.api.v1.Problem;
 import io.swarmd.api.v1.RouteStatus;
+import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -20,7 +21,14 @@ public record HiddenProblems(UnaryOperator<RouteStatus> reports) {
 
   /** @param visible the part of the store that the reader may see */
   public List<Problem> find(StoreView all, StoreView visible, Instant now) {
-    return ofRoutes(all, visible, now).toList();
+    return Stream.concat(ofRoutes(all, visible, now), ofSwarmBackups(visible, now)).toList();
+  }
+
+  /** Only admins see the record. Ids have a blank, which the name of no volume has. */
+  private static Stream<Problem> ofSwarmBackups(StoreView visible, Instant now) {
+    return SwarmBackupRecord.read(visible.get(Table.RESOURCE, SwarmBackupRecord.ID)).getPlacesList().stream()
+        .flatMap(place -> SwarmBackupRecord.problem(place, now)
+            .map(text -> ProblemRules.of("backup", "swarm " + SwarmBackupRecord.id(place), "the swarm", text).build()).stream());
   }
 
   /** A service without tasks has a problem of its own. */

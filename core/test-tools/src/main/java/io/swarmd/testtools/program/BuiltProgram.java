@@ -20,8 +20,8 @@ import java.util.Locale;
  */
 public record BuiltProgram(Path root, String name, String options) {
 
-  /** Limits its use of memory, because many programs share the machine with the tests. */
-  private static final String SMALL = "-XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xmx256m";
+  /** Limits its use of memory, because many programs share the machine with the tests. They share its disk too. */
+  private static final String SMALL = "-XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xmx256m -Dswarmd.disk.never-nearly-full=true";
   /**
    * The JVM's own thresholds. Methods that are hot during the rehearsal should be optimized early later, even if the program's
    * options delay that.

@@ -1,5 +1,7 @@
 package io.swarmd.orchestrator.swarmbackup;
 
+import static io.swarmd.model.backup.SwarmBackupRecord.id;
+
 import io.swarmd.api.Resource;
 import io.swarmd.api.v1.BackupPlace;
 import io.swarmd.api.v1.KeptBackups;
@@ -44,7 +46,7 @@ public final class SwarmBackups extends Reconciler<String> {
 
   private static final Logger log = LoggerFactory.getLogger(SwarmBackups.class);
   private static final String KEY = SwarmBackupRecord.ID;
-  /** A swarm that was just created has nothing to lose, and one that was just upgraded may still get older managers. */
+  /** A swarm that was just created has nothing to lose. */
   private static final Duration FIRST_AFTER = Duration.ofMinutes(10);
   /** Raft's members change without a change in the store. */
   private static final Duration LOOK = Duration.ofHours(1);
@@ -146,10 +148,6 @@ public final class SwarmBackups extends Reconciler<String> {
     if (outcome instanceof Outcome.Committed) {
       enqueue(KEY);
     }
-  }
-
-  private static String id(BackupPlace place) {
-    return place.getNodeId().isEmpty() ? TargetSecrets.id(place.getName()) : place.getNodeId();
   }
 
   /** The places of now, with what is known of them. A team's target gets nothing: a backup has the secrets of all. */

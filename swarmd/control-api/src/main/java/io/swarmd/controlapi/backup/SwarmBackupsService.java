@@ -11,12 +11,15 @@ import io.swarmd.api.v1.SwarmBackupsGrpc;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.backup.SwarmBackupRecord;
+import io.swarmd.model.release.Need;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Store;
+import io.swarmd.store.StoreException;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.backup.Targets;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.release.UpgradeGate;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -42,7 +45,10 @@ public final class SwarmBackupsService extends SwarmBackupsGrpc.SwarmBackupsImpl
 
   @Override
   public void requestSwarmBackup(RequestSwarmBackupRequest request, StreamObserver<SwarmBackupState> observer) {
-    calls.write(observer, () -> tx -> change(tx, state -> state.setRequests(state.getRequests() + 1)));
+    calls.write(observer, () -> tx -> {
+      requireNewManagers(tx);
+      return change(tx, state -> state.setRequests(state.getRequests() + 1));
+    });
   }
 
   /** It writes, so the audit log says who got the keys. */
@@ -55,8 +61,16 @@ public final class SwarmBackupsService extends SwarmBackupsGrpc.SwarmBackupsImpl
     });
   }
 
+  /** Beside an older manager no backup is made. The keys of earlier ones are still shown. */
+  private static void requireNewManagers(Transaction tx) {
+    UpgradeGate.refusal(tx, Need.SWARM_BACKUPS).ifPresent(why -> {
+      throw new StoreException(StoreException.Reason.OLDER_MANAGERS, why);
+    });
+  }
+
   private SwarmBackupState change(Transaction tx, UnaryOperator<SwarmBackupState.Builder> change) {
     if (tx.get(Table.SECRET, SwarmBackupRecord.KEY_ID).isEmpty()) {
+      requireNewManagers(tx);
       tx.create(Table.SECRET, SwarmBackupRecord.newKey(secrets));
     }
     if (tx.get(Table.EXTENSION, SwarmBackupRecord.ID).isEmpty()) {
