@@ -5,7 +5,9 @@ import io.swarmd.api.ConfigReference;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.FileTarget;
 import io.swarmd.api.SecretReference;
+import io.swarmd.api.Task;
 import io.swarmd.model.expansion.PayloadTemplates;
+import io.swarmd.model.expansion.SecretVariables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +15,9 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -96,17 +100,21 @@ record PrivateFiles(List<Wanted> wanted) {
    *
    * @throws IllegalArgumentException naming a secret or config that is not available
    */
-  void stage(String taskId, PayloadTemplates payloads) throws IOException {
+  void stage(Task task, PayloadTemplates payloads) throws IOException {
     if (isEmpty()) {
       return;
     }
-    Path staging = staging(taskId);
+    Map<String, SecretReference> variables = SecretVariables.of(task);
+    Map<String, ByteString> values = new HashMap<>();
+    SecretVariables.values(task, id -> payloads.secret(id).data())
+        .forEach((name, value) -> values.put(variables.get(name).getFile().getName(), ByteString.copyFromUtf8(value)));
+    Path staging = staging(task.getId());
     TaskDirectory.deleteTree(staging);
     Files.createDirectories(
         staging, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     for (Wanted file : wanted) {
       ByteString data = file.kind() == Kind.SECRET
-          ? payloads.secret(file.id()).data() : payloads.config(file.id()).data();
+          ? values.getOrDefault(file.name(), payloads.secret(file.id()).data()) : payloads.config(file.id()).data();
       write(staging.resolve(file.kind().directory).resolve(file.name()), data, file.target());
     }
   }

@@ -115,7 +115,7 @@ final class ProcessController implements TaskController {
     }
     if (!directory.isStarted()) {
       launch().write();
-      spec.files().stage(task.getId(), payloads);
+      spec.files().stage(task, payloads);
       supervisor = launch().start();
     }
     new ProcessStopper(directory, context.bootId()).awaitStart(

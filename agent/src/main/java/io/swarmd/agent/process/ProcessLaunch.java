@@ -2,6 +2,7 @@ package io.swarmd.agent.process;
 
 import io.swarmd.agent.access.CommandNotFound;
 import io.swarmd.agent.health.HealthCheck;
+import io.swarmd.model.expansion.SecretVariables;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -88,9 +89,25 @@ final class ProcessLaunch {
     user.filter(account -> Signals.isRoot()).map(UserAccount::switchCommand).ifPresent(words::addAll);
     words.addAll(List.of("env", "-i", "--"));
     environment.forEach((name, value) -> words.add(name + "=" + value));
+    words.addAll(readSecrets());
     words.add(program(command.getFirst(), environment.get("PATH")));
     words.addAll(command.subList(1, command.size()));
     return words;
+  }
+
+  /**
+   * A prefix that reads the variables with secrets from the task's files in memory. As words of {@code env} they would be in a
+   * script on the disk, and on command lines.
+   */
+  private List<String> readSecrets() {
+    StringBuilder script = new StringBuilder();
+    SecretVariables.of(spec.task()).forEach((name, secret) -> {
+      if (!spec.environment().containsKey(name)) {
+        String file = PrivateFiles.Kind.SECRET.mountPoint() + "/" + secret.getFile().getName();
+        script.append(name + "=$(command -p cat " + LaunchScript.quoted(file) + ") || exit 126; export " + name + "; ");
+      }
+    });
+    return script.isEmpty() ? List.of() : List.of("/bin/sh", "-c", script + "exec \"$@\"", "sh");
   }
 
   private static UserAccount account(String text) {

@@ -12,6 +12,7 @@ import io.swarmd.api.TaskSpec;
 import io.swarmd.api.v1.TaskCommand;
 import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.engine.EngineNeed;
+import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.network.HostNetwork;
 import io.swarmd.model.task.ShownTask;
@@ -127,6 +128,7 @@ record ProcessSpec(
     Map<String, String> environment = new LinkedHashMap<>(ResourceVariables.environment(task));
     environment.putAll(ResourceVariables.ofGpus(task, node));
     container.getEnvList().forEach(entry -> put(environment, entry));
+    environment.keySet().removeAll(SecretVariables.of(task).keySet());
     return environment;
   }
 

@@ -56,6 +56,17 @@ class StockEngineFiltersTest {
   }
 
   @Test
+  void secretsAsVariablesKeepOffEnginesAndOlderNodes() {
+    Task.Builder task = Task.newBuilder();
+    task.getServiceAnnotationsBuilder().putLabels("swarmd.secret-env", "A=a");
+    Filter filter = filter(NodeRules.SECRET_VARIABLES, task.build()).orElseThrow();
+
+    assertThat(filter.passes(host(true))).isTrue();
+    assertThat(filter.passes(host(false))).isFalse();
+    assertThat(filter(NodeRules.RELEASE, task.build())).isPresent();
+  }
+
+  @Test
   void blueGreenTasksGoWhereTheyCanRunWithoutTraffic() {
     Task.Builder task = Task.newBuilder();
     assertThat(filter(NodeRules.BLUE_GREEN, task.build())).isEmpty();

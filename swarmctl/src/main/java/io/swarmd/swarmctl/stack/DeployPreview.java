@@ -1,8 +1,11 @@
 package io.swarmd.swarmctl.stack;
 
 import io.swarmd.api.ContainerSpec;
+import io.swarmd.api.Secret;
+import io.swarmd.api.SecretSpec;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.history.SpecDifference;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.EffectiveService;
@@ -11,6 +14,7 @@ import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.update.RolloutTransitions;
 import io.swarmd.model.update.SpecChange;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -95,7 +99,8 @@ record DeployPreview(StackSpecs wanted, StoredStack stored, Set<String> sameSecr
 
   /** The spec that managers would store. New data gives a secret or config a new id. */
   private ServiceSpec next(ServiceSpec named, Service service) {
-    ServiceSpec.Builder spec = RolloutTransitions.stored(StoredStack.kept(stored.withIds(named), service.getSpec())).toBuilder();
+    ServiceSpec.Builder spec = withVariables(
+        RolloutTransitions.stored(StoredStack.kept(stored.withIds(named), service.getSpec())), service.getSpec()).toBuilder();
     ContainerSpec.Builder container = spec.getTaskBuilder().getContainerBuilder();
     container.getSecretsBuilderList().stream().filter(secret -> isNewSecret(secret.getSecretName()))
         .forEach(secret -> secret.setSecretId("new"));
@@ -105,6 +110,21 @@ record DeployPreview(StackSpecs wanted, StoredStack stored, Set<String> sameSecr
       spec.setReplicated(service.getSpec().getReplicated());
     }
     return spec.build();
+  }
+
+  /** Managers add these references. Of secrets that the files do not declare, only those that the service has are known here. */
+  private ServiceSpec withVariables(ServiceSpec spec, ServiceSpec before) {
+    Map<String, String> ids = new HashMap<>();
+    before.getTask().getContainer().getSecretsList().forEach(secret -> ids.put(secret.getSecretName(), secret.getSecretId()));
+    wanted.secrets.keySet().forEach(name -> ids.put(name, "new"));
+    stored.secrets.forEach((name, secret) -> ids.put(name, secret.getId()));
+    try {
+      return SecretVariables.resolve(spec, before.getAnnotations(), name -> Optional.ofNullable(ids.get(name)).map(id ->
+          Secret.newBuilder().setId(id).setSpec(SecretSpec.newBuilder().setAnnotations(wanted.annotations(name, Map.of())))
+              .build()));
+    } catch (IllegalArgumentException unknownHere) {
+      return spec;
+    }
   }
 
   private String networkName(String id) {

@@ -3,6 +3,7 @@ package io.swarmd.swarmctl.stack;
 import com.google.protobuf.BoolValue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Int64Value;
+import io.swarmd.api.Annotations;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Driver;
 import io.swarmd.api.EndpointSpec;
@@ -32,6 +33,7 @@ import io.swarmd.compose.project.Service;
 import io.swarmd.compose.project.Service.Condition;
 import io.swarmd.compose.project.Storage.FileMount;
 import io.swarmd.model.container.ContainerSetting;
+import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.route.Route;
@@ -89,6 +91,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     spec.getAnnotationsBuilder().setName(name(project, service.name())).putAllLabels(service.deploy().labels())
         .putLabels(IMAGE_LABEL, service.image().orElse("")).putLabels(Stack.LABEL, project.name());
     ownLabels(spec);
+    nameSecretsOfVariables(spec.getAnnotationsBuilder());
     escapeForeignTemplates(spec);
     project.services().keySet().stream()
         .filter(other -> service.name().contains(".") && !other.equals(service.name()))
@@ -98,6 +101,22 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
         .or(() -> ContainerSetting.validate(spec.getAnnotations()))
         .ifPresent(fault -> refuse("has a wrong " + fault, "deploy", "labels"));
     return spec.build();
+  }
+
+  /** Managers know the stack's prefix, but not the {@code name} that the file gives a secret. */
+  private void nameSecretsOfVariables(Annotations.Builder labels) {
+    try {
+      Map<String, String> written = SecretVariables.parse(labels.getLabelsOrDefault(SecretVariables.LABEL, ""));
+      Map<String, String> named = new TreeMap<>(written);
+      named.replaceAll((_, key) -> Optional.ofNullable(project.secrets().get(key)).map(FileObject::name)
+          .filter(name -> !name.equals(project.name() + "_" + key)).orElse(key));
+      if (!named.equals(written)) {
+        labels.putLabels(SecretVariables.LABEL,
+            String.join(",", named.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue()).toList()));
+      }
+    } catch (IllegalArgumentException wrong) {
+      refuse("has a wrong " + wrong.getMessage(), "deploy", "labels");
+    }
   }
 
   /** The name of a service in the swarm, where it cannot have a dot. Other services still reach it by its key. */

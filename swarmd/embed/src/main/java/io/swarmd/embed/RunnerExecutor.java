@@ -13,6 +13,7 @@ import io.swarmd.api.NodeDescription;
 import io.swarmd.api.SecretReference;
 import io.swarmd.api.Task;
 import io.swarmd.loop.FailureCause;
+import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
@@ -196,6 +197,7 @@ final class RunnerExecutor implements TaskExecutor {
       Map<String, String> variables = new LinkedHashMap<>();
       container().getEnvList().stream().map(variable -> variable.split("=", 2)).filter(parts -> parts.length == 2)
           .forEach(parts -> variables.put(parts[0], parts[1]));
+      variables.putAll(SecretVariables.values(task, id -> dependencies.secret(id).getSpec().getData()));
       return variables;
     }
 

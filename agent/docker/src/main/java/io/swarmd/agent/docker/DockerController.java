@@ -28,6 +28,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.engine.NewerOption;
 import io.swarmd.model.expansion.PayloadTemplates;
+import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.task.ShownTask;
@@ -137,7 +138,7 @@ final class DockerController implements TaskController {
         incoming.copy();
       }
       incoming.beforeCreation();
-      new ContainerCreation(wanted, devices, volumes, context, pull).run();
+      new ContainerCreation(wanted, devices, payloads, volumes, context, pull).run();
     });
   }
 
@@ -421,7 +422,7 @@ final class DockerController implements TaskController {
   }
 
   /** Creates the container of a task, and before it everything that it needs. Existing objects are not changed. */
-  private record ContainerCreation(TaskContainer wanted, EngineDevices devices,
+  private record ContainerCreation(TaskContainer wanted, EngineDevices devices, PayloadTemplates payloads,
       Function<String, MountedVolume> volumes, DockerExecutorContext context, ImagePull pull) {
 
     /**
@@ -465,6 +466,12 @@ final class DockerController implements TaskController {
           .withDriverOpts(volume.driver().getOptionsMap()).exec()));
     }
 
+    /** A secret takes the place of a plain variable with its name. */
+    private void addSecretVariables(ObjectNode request) {
+      SecretVariables.values(wanted.task(), id -> payloads.secret(id).data()).forEach((name, value) -> request.withArray("Env")
+          .removeIf(entry -> entry.asText().split("=", 2)[0].equals(name)).add(name + "=" + value));
+    }
+
     /** Podman 4.3 refuses Docker's word for an address of the machine. */
     private void resolveHostGateway(ObjectNode request) {
       String word = ":host-gateway";
@@ -498,6 +505,7 @@ final class DockerController implements TaskController {
       try {
         ObjectNode request = wanted.request(files, VolumeMounts.of(wanted.task(), volumes), devices.found());
         devices.applyCdi(request);
+        addSecretVariables(request);
         context.preparedFor(wanted).ifPresent(networks -> networks.prepare(wanted.task()).addTo(request));
         if (context.probing()) {
           ContainerProbe.disablePodmans(context.engine(), request, image.name());

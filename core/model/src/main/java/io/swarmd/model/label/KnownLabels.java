@@ -15,6 +15,7 @@ import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.container.NodeDevices;
 import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.model.engine.EngineApi;
+import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.image.PruneRecord;
 import io.swarmd.model.image.RegistryLogin;
@@ -67,6 +68,9 @@ public final class KnownLabels {
       service(PackedFiles.LABEL, "`/etc/nginx/conf.d`", "unpacks the configs and secrets with these targets; `swarmctl stack "
           + "deploy` sets it for [mounted folders](compose-files/10-11-deploys.md#10-files-beside-the-compose-file)")
           .members(FREE).since(Release.FOURTH, NODES).replacesTasksUnless((_, _) -> false),
+      service(SecretVariables.LABEL, "`DB_PASSWORD=db_password,KEY=api_key`",
+          "gives it [secrets as environment variables](../services/secrets.md#as-environment-variables)")
+          .members(FREE).since(Release.FOURTH, NODES).validatedBy(SecretVariables::validate),
       service(Route.LABEL, "`shop.example.com`, `shop.example.com:3000/api`", "gives it [host names](../services/routes.md)")
           .members(CHECKED).since(Release.FOURTH, MANAGERS).advised().validatedBy(Route::validate),
       service(Door.LABEL, "", "marks the service of the doors").since(Release.FOURTH, NODES),

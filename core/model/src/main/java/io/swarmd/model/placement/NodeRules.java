@@ -13,6 +13,7 @@ import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.model.engine.EngineApi;
 import io.swarmd.model.engine.EngineNeed;
 import io.swarmd.model.engine.NewerOption;
+import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.node.DiskLabels;
@@ -40,7 +41,7 @@ import java.util.stream.Stream;
 public enum NodeRules {
 
   TEAM, PLUGINS, CONSTRAINTS, PLATFORM, NETWORKS, CONTAINER, ENGINE_API, DISK, HOST_ADDRESSES, BUILT_IMAGE, BLUE_GREEN,
-  VOLUME_COPIES, FOLDERS, DOOR, RELEASE, SETTINGS;
+  VOLUME_COPIES, FOLDERS, SECRET_VARIABLES, DOOR, RELEASE, SETTINGS;
 
   /** Most nodes meet constraints with these keys, so the others explain more and come first. */
   private static final List<String> USUAL_KEYS = List.of("node.role", "node.platform.");
@@ -88,6 +89,8 @@ public enum NodeRules {
       // Others would mount the packed data as it is.
       case FOLDERS -> when(labels.containsLabels(PackedFiles.LABEL), () -> NodeRule.of("swarmd for mounted folders",
           "no swarmd with a Docker Engine", NodeRules::unpacksFolders));
+      // A stock Docker Engine would mount files.
+      case SECRET_VARIABLES -> when(labels.containsLabels(SecretVariables.LABEL), () -> swarmd("label " + SecretVariables.LABEL));
       case DOOR -> when(Door.is(labels), () -> swarmd("a door"));
       // An older release would ignore the label.
       case RELEASE -> KnownLabels.neededByNodes(labels).map(label -> NodeRule.of("a newer swarmd for label " + label.name(),

@@ -11,6 +11,7 @@ import io.swarmd.api.RemoveSecretRequest;
 import io.swarmd.api.RemoveSecretResponse;
 import io.swarmd.api.Secret;
 import io.swarmd.api.SecretSpec;
+import io.swarmd.api.Service;
 import io.swarmd.api.UpdateSecretRequest;
 import io.swarmd.api.UpdateSecretResponse;
 import io.swarmd.controlapi.call.Refusal;
@@ -20,6 +21,7 @@ import io.swarmd.controlapi.listing.Union;
 import io.swarmd.controlapi.named.NamedObjects;
 import io.swarmd.controlapi.route.RouteUse;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.id.ObjectId;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.store.Index;
@@ -27,6 +29,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import java.security.MessageDigest;
+import java.util.List;
 import java.util.function.Function;
 
 /**
@@ -117,6 +120,7 @@ public final class Secrets {
           refuseDriver(asked.getDriver().getName());
         }
         RouteUse.checkSecret(tx, next);
+        checkVariables(tx, stored, asked);
         return UpdateSecretResponse.newBuilder()
             .setSecret(withoutData(VERSIONS.replace(tx, changed.build(), next.toBuilder().setInternal(stored.getInternal()).build())))
             .build();
@@ -126,6 +130,21 @@ public final class Secrets {
       return UpdateSecretResponse.newBuilder()
           .setSecret(withoutData(tx.update(Table.SECRET, changed.build()))).build();
     };
+  }
+
+  /** The services would be updated, and their new tasks rejected. */
+  private static void checkVariables(Transaction tx, Secret stored, SecretSpec asked) {
+    for (Service user : asked.hasTemplating() ? List.<Service>of() : tx.find(Index.SERVICE_BY_SECRET, stored.getId())) {
+      try {
+        SecretVariables.of(user.getSpec().getAnnotations(), user.getSpec().getTask()).forEach((variable, reference) -> {
+          if (reference.getSecretId().equals(stored.getId())) {
+            SecretVariables.value(variable, reference.getSecretName(), asked.getData());
+          }
+        });
+      } catch (IllegalArgumentException wrong) {
+        throw Refusal.invalidArgument("service " + user.getSpec().getAnnotations().getName() + ": " + wrong.getMessage());
+      }
+    }
   }
 
   /** Compares the data in constant time, so that nobody can guess it byte by byte. */

@@ -1,12 +1,15 @@
 package io.swarmd.controlapi.service;
 
 import com.google.protobuf.Message;
+import io.swarmd.api.Annotations;
 import io.swarmd.api.ConfigReference;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.FileTarget;
 import io.swarmd.api.Privileges.CredentialSpec;
 import io.swarmd.api.SecretReference;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.HashMap;
@@ -52,6 +55,24 @@ final class References {
   static void checkExist(StoreView view, ContainerSpec container) {
     checkExist(view, Table.SECRET, secrets(container));
     checkExist(view, Table.CONFIG, configs(container));
+  }
+
+  /**
+   * Returns the spec with references to the secrets that its label names as variables.
+   *
+   * @param before the annotations of the stored spec
+   */
+  static ServiceSpec withVariables(StoreView view, ServiceSpec spec, Annotations before) {
+    try {
+      ServiceSpec resolved = SecretVariables.resolve(spec, before, name -> view.byName(Table.SECRET, name).stream()
+          .filter(secret -> !secret.getInternal() && !secret.getFormer()).findFirst());
+      SecretVariables.of(resolved.getAnnotations(), resolved.getTask()).forEach((variable, reference) ->
+          view.get(Table.SECRET, reference.getSecretId()).filter(secret -> !secret.getSpec().hasTemplating())
+              .ifPresent(secret -> SecretVariables.value(variable, reference.getSecretName(), secret.getSpec().getData())));
+      return resolved;
+    } catch (IllegalArgumentException wrong) {
+      throw Refusal.invalidArgument(wrong.getMessage());
+    }
   }
 
   private static List<Reference> secrets(ContainerSpec container) {

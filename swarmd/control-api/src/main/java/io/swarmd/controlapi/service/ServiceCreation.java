@@ -1,5 +1,6 @@
 package io.swarmd.controlapi.service;
 
+import io.swarmd.api.Annotations;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.CreateServiceResponse;
 import io.swarmd.api.Service;
@@ -56,9 +57,11 @@ public final class ServiceCreation {
       }
       PlacementAdvice.log(snapshot, spec);
       return tx -> {
-        References.checkExist(tx, spec.getTask().getContainer());
+        ServiceSpec resolved = References.withVariables(tx, service.getSpec(), Annotations.getDefaultInstance());
+        References.checkExist(tx, resolved.getTask().getContainer());
         SpecRules.checkStartOrder(tx, spec);
-        Service stored = RouteUse.checkService(tx, ServiceSpec.getDefaultInstance(), store(tx, service));
+        Service stored = RouteUse.checkService(tx, ServiceSpec.getDefaultInstance(),
+            store(tx, service.toBuilder().setSpec(resolved).build()));
         return CreateServiceResponse.newBuilder().setService(stored).setCountWarning(count.warning()).build();
       };
     };

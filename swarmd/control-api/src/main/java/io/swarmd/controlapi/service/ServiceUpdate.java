@@ -55,7 +55,8 @@ public final class ServiceUpdate {
       return tx -> {
         Service stored = Services.find(tx, request.getServiceId());
         boolean back = request.getRollback() == UpdateServiceRequest.Rollback.PREVIOUS && stored.hasPreviousSpec();
-        ServiceSpec asked = back ? SpecChange.back(stored) : RegistryLogin.withoutForeign(spec, stored);
+        ServiceSpec asked = back ? SpecChange.back(stored)
+            : References.withVariables(tx, RegistryLogin.withoutForeign(spec, stored), stored.getSpec().getAnnotations());
         RequestedReplicas count = stored.hasScaling() || UpgradeGate.isOpen(tx, Release.THIRD)
             ? RequestedReplicas.of(stored, asked, back ? CountSource.COUNT_BY_HAND : request.getCountSource(), environment.now())
             : RequestedReplicas.unscaled(asked);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.network.EngineCopy;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Replaces copied networks by the cluster's networks in the containers that an Engine lists. */
+/** Replaces copied networks by the cluster's networks in the containers that an Engine lists, and hides secrets in them. */
 final class ShownContainers {
 
   private static final JsonMapper JSON = new JsonMapper();
@@ -31,6 +32,7 @@ final class ShownContainers {
    * @param clusterIds returns the cluster's ids of copied networks; called only for networks whose id no container contains
    */
   static JsonNode shown(JsonNode containers, Function<Set<String>, Map<String, String>> clusterIds) {
+    hideSecrets(containers.path("Config"));
     List<JsonNode> places = new ArrayList<>();
     (containers.isArray() ? containers : List.of(containers))
         .forEach(container -> container.path("NetworkSettings").path("Networks").forEach(places::add));
@@ -38,6 +40,19 @@ final class ShownContainers {
         .map(place -> place.path(ID).asText()).filter(id -> !id.isEmpty()).collect(Collectors.toSet());
     show(places, unnamed.isEmpty() ? Map.of() : clusterIds.apply(unnamed));
     return containers;
+  }
+
+  /** Only the inspection of a single container has its environment. */
+  private static void hideSecrets(JsonNode config) {
+    if (config.path("Labels").has(SecretVariables.LABEL) && config.path("Env") instanceof ArrayNode environment) {
+      List<String> secret = List.of(config.path("Labels").path(SecretVariables.LABEL).asText().split(",", -1));
+      for (int at = 0; at < environment.size(); at++) {
+        String name = environment.get(at).asText().split("=", 2)[0];
+        if (secret.contains(name)) {
+          environment.set(at, name + "=(secret)");
+        }
+      }
+    }
   }
 
   private static void show(List<JsonNode> places, Map<String, String> clusterIds) {

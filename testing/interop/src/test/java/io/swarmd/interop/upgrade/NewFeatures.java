@@ -60,6 +60,7 @@ final class NewFeatures {
           "service create --name zonedROUND --replicas 0 --label swarm.cronjob.enable=true --label swarm.cronjob.schedule=@daily"
               + " --label swarmd.schedule.zone=Asia/Tokyo" + TASK,
           "service create --name limitedROUND --mode replicated-job --label swarmd.timeout=1s" + TASK,
+          "service create --name variableROUND --replicas 0 --label swarmd.secret-env=WORD=wordROUND" + TASK,
           "service create --name folderROUND --replicas 0 --label swarmd.unpack=/conf" + TASK)
           .map(command -> new Feature(Release.FOURTH, command))).toList();
 

@@ -77,7 +77,7 @@ public record TaskContainer(
         RegistryCredentials.parse(spec.getPullOptions().getRegistryAuth()),
         NetworkRequest.of(task, carried),
         TaskMounts.of(spec.getMountsList()).volumes(),
-        TaskFile.of(spec),
+        TaskFile.of(task),
         ShownTask.grace(task));
     HostSettings.of(task);
     LabelSettings.check(task);

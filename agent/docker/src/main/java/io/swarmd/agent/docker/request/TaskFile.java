@@ -4,6 +4,8 @@ import io.swarmd.api.ConfigReference;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.FileTarget;
 import io.swarmd.api.SecretReference;
+import io.swarmd.api.Task;
+import io.swarmd.model.expansion.SecretVariables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -28,10 +30,11 @@ public record TaskFile(Kind kind, String id, String path, int uid, int gid, int 
    *
    * @throws IllegalArgumentException naming a file whose owner is not a number
    */
-  static List<TaskFile> of(ContainerSpec container) {
+  static List<TaskFile> of(Task task) {
+    ContainerSpec container = task.getSpec().getContainer();
     List<TaskFile> files = new ArrayList<>();
     for (SecretReference reference : container.getSecretsList()) {
-      if (reference.hasFile()) {
+      if (reference.hasFile() && !SecretVariables.isVariable(reference, task.getServiceAnnotations())) {
         files.add(file(Kind.SECRET, reference.getSecretId(), reference.getFile(), SECRETS));
       }
     }

@@ -1,8 +1,10 @@
 package io.swarmd.agent.docker.request;
 
 import io.swarmd.api.Task;
+import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.task.TaskName;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The labels of a task's container (dispatch sheet, 5.1.2). */
@@ -24,6 +26,10 @@ public final class TaskLabels {
     labels.put(NODE_ID, task.getNodeId());
     labels.put("com.docker.swarm.service.id", task.getServiceId());
     labels.put("com.docker.swarm.service.name", task.getServiceAnnotations().getName());
+    Set<String> secret = SecretVariables.of(task).keySet();
+    if (!secret.isEmpty()) {
+      labels.put(SecretVariables.LABEL, String.join(",", secret));
+    }
     return labels;
   }
 }
