@@ -56,6 +56,7 @@ final class NewFeatures {
       "access off --force").map(command -> new Feature(Release.THIRD, command)),
       Stream.of("volume home --force localROUND m1", "cluster backup-keys",
           "cluster update default --acme-email rROUND@example.com",
+          "webhook set --url-file FOLDER/url", "webhook rm",
           "service create --name routedROUND --replicas 0 --network safeROUND --label swarmd.route=rROUND.test" + TASK,
           "service create --name zonedROUND --replicas 0 --label swarm.cronjob.enable=true --label swarm.cronjob.schedule=@daily"
               + " --label swarmd.schedule.zone=Asia/Tokyo" + TASK,
@@ -69,6 +70,7 @@ final class NewFeatures {
 
   NewFeatures(Path folder) throws IOException {
     this.folder = folder;
+    Files.writeString(folder.resolve("url"), "http://127.0.0.1:1/");
     Files.writeString(folder.resolve("old"), "old");
     Files.writeString(folder.resolve("new"), "new");
     Files.writeString(folder.resolve("login"), "{\"username\":\"ci\",\"password\":\"hush\"}");
@@ -96,7 +98,7 @@ final class NewFeatures {
 
   /** Empty for a command that needs what the one before it has made. */
   private static Optional<String> firstStep(String command) {
-    return Optional.of(command).filter(_ -> !command.matches("(service (run|update)|access off).*"));
+    return Optional.of(command).filter(_ -> !command.matches("(service (run|update)|access off|webhook rm).*"));
   }
 
   private Output run(Swarm swarm, String command) {
