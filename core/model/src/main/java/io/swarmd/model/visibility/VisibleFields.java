@@ -56,6 +56,7 @@ public final class VisibleFields {
       IPAMConfig.ReservedEntry key value
       IndexEntry key val
       IssuanceStatus err
+      LimitedRun exceeded
       ManagerStatus addr
       Mount source target
       Mount.VolumeOptions subpath
