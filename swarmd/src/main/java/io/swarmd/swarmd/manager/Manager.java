@@ -223,12 +223,13 @@ public final class Manager implements AutoCloseable {
     return () -> intercepted;
   }
 
-  /** This manager asks itself by its socket, as it may not reach its own address. */
+  /** This manager asks itself by its socket, as it may not reach its own address. It may lead before that socket is served. */
   private CompletableFuture<KeptBackups> keepBackup(Member manager, String target) {
-    Channel channel = manager.raftId() == raft.group().ownRaftId() ? connections.leader : links.to(manager);
+    BackupGrpc.BackupBlockingStub keeper = manager.raftId() == raft.group().ownRaftId()
+        ? BackupGrpc.newBlockingStub(connections.leader).withWaitForReady() : BackupGrpc.newBlockingStub(links.to(manager));
     return CompletableFuture.supplyAsync(() -> {
       try {
-        return BackupGrpc.newBlockingStub(channel).withDeadlineAfter(BACKUP_MINUTES, TimeUnit.MINUTES)
+        return keeper.withDeadlineAfter(BACKUP_MINUTES, TimeUnit.MINUTES)
             .keepBackup(KeepBackupRequest.newBuilder().setTarget(target).build());
       } catch (StatusRuntimeException failed) {
         throw new IllegalStateException(failed.getStatus().getCode() == Status.Code.FAILED_PRECONDITION

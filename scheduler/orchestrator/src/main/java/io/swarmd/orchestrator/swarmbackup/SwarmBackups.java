@@ -171,7 +171,8 @@ public final class SwarmBackups extends Reconciler<String> {
 
   private static String reason(Throwable failure) {
     Throwable cause = FailureCause.of(failure);
-    String text = VisibleText.value(Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
+    String text = VisibleText.value(Objects.requireNonNullElse(cause.getMessage(), cause.toString()))
+        .replaceFirst("^target \\S+: ", ""); // the place is named beside it
     return text.substring(0, Math.min(text.length(), LONGEST_ERROR));
   }
 

@@ -15,7 +15,7 @@ function link(problem) {
     case 'upgrade':
       return `#/node/${facts.nodes.find(node => node.name === problem.name.split(/, | and /)[0])?.id}`;
     default:
-      return problem.object.startsWith('swarm ') ? '#/nodes' : problem.kind === 'route' ? '#/routes' : '#/volumes';
+      return problem.object.startsWith('swarm ') ? '#/' : problem.kind === 'route' ? '#/routes' : '#/volumes';
   }
 }
 
