@@ -27,6 +27,7 @@ import io.swarmd.api.v1.User;
 import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.controlapi.access.AccessCheck;
 import io.swarmd.controlapi.access.AccessService;
+import io.swarmd.controlapi.backup.SwarmBackupsService;
 import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeHomesService;
 import io.swarmd.controlapi.problem.ProblemsService;
@@ -72,6 +73,7 @@ final class ControlFixture implements AutoCloseable {
           .addService(new VolumeHomesService(environment, store.store(), managers, Runnable::run, this::askNodes))
           .addService(new ProblemsService(environment, store.store(), managers, Runnable::run, new HiddenProblems(route -> route),
               (to, _, _) -> CompletableFuture.completedFuture(Optional.of("status 404").filter(_ -> to.getUrl().endsWith("404")))))
+          .addService(new SwarmBackupsService(environment, store.store(), managers, Runnable::run))
           .addService(new WatchService(environment, store.store()))
           .addService(streams.logs()).addService(streams.connections())
           .intercept(new AccessCheck(environment, store.store()))
