@@ -76,6 +76,12 @@ groups:
         annotations:
           summary: "{{ $labels.route }} does not work, or its certificate is overdue: swarmctl route ls says why."
 
+      - alert: SwarmVolumeBackupFails
+        expr: swarm_volume_backup_problem == 1
+        for: 5m
+        annotations:
+          summary: "The backup of volume {{ $labels.volume }} has failed or is overdue: swarmctl volume ls says why."
+
       - alert: SwarmAuditFails
         expr: swarm_audit_failing == 1 or increase(swarm_audit_entries_lost_total[10m]) > 0
         annotations:

@@ -91,6 +91,7 @@ class AuthorizationWalkTest {
       Map.entry("swarmd.v1.VolumeMoves", Access.WORKERS_TOO),
       Map.entry("swarmd.v1.LocalVolumes", Access.MANAGERS),
       Map.entry("swarmd.v1.VolumeHomes", Access.MANAGERS),
+      Map.entry("swarmd.v1.VolumeBackups", Access.MANAGERS),
       Map.entry("swarmd.v1.BackupTargets", Access.MANAGERS),
       Map.entry("swarmd.v1.Routes", Access.MANAGERS),
       Map.entry("swarmd.v1.Problems", Access.MANAGERS),

@@ -18,6 +18,7 @@ import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeAttachment;
 import io.swarmd.api.VolumePublishStatus;
 import io.swarmd.api.VolumeSecret;
+import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.rollout.SlotVersions;
@@ -82,6 +83,9 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
       s -> s.getSpec().getAnnotations().containsLabels(Route.LABEL) || TraefikLabels.isEnabled(s.getSpec().getAnnotations())
           ? List.of(ROUTED) : List.of());
 
+  /** By the names of the volumes that it has labels for backups on. */
+  public static final Index<Service> SERVICE_BY_BACKUP = new Index<>(Table.SERVICE, "backup",
+      s -> List.copyOf(BackupLabels.of(s.getSpec()).keySet()));
   public static final Index<Volume> VOLUME_BY_SECRET = new Index<>(Table.VOLUME, "secret",
       v -> keys(v.getSpec().getSecretsList(), VolumeSecret::getSecret));
   /** Former secrets by the name they had; see {@link Table#isFormer}. Keys are made by {@link #nameKey}. */
@@ -109,7 +113,8 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   public static final List<Index<?>> ALL = List.of(TASK_BY_SERVICE, TASK_BY_NODE, TASK_BY_SLOT, TASK_BY_NETWORK,
       TASK_BY_SECRET, TASK_BY_CONFIG, TASK_BY_VOLUME, SERVICE_BY_NETWORK, SERVICE_BY_SECRET, SERVICE_BY_CONFIG,
       SERVICE_BY_DEPENDENCY, SERVICE_BY_START_ORDER, RESOURCE_BY_KIND, VOLUME_BY_NODE, VOLUME_BY_SECRET, FORMER_SECRET,
-      FORMER_CONFIG, SECRET_BY_REGISTRY, SERVICE_BY_PORT, NODE_BY_ROLE, HISTORY_BY_DEPENDENCY, SERVICE_BY_ROUTE);
+      FORMER_CONFIG, SECRET_BY_REGISTRY, SERVICE_BY_PORT, NODE_BY_ROLE, HISTORY_BY_DEPENDENCY, SERVICE_BY_ROUTE,
+      SERVICE_BY_BACKUP);
 
   /**
    * The key of a slot in {@link #TASK_BY_SLOT}: service and node, or service and slot number for slots that are not tied to a

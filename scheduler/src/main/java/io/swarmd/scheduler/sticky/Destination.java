@@ -81,7 +81,7 @@ public sealed interface Destination {
     }
   }
 
-  /** Nowhere, as the node that has the data is not to be had. */
+  /** Nowhere, as the node that has the data is not to be had, or a backup needs the data at rest. */
   record Absent(String nodeId, String error) implements Destination {}
 
   /** Nowhere, until another task with its data has stopped on this node, or has copied the data there. */

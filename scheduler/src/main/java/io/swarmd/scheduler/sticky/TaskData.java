@@ -5,6 +5,7 @@ import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Task;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.sticky.DataHome;
@@ -18,6 +19,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.backup.BackedUpVolumes;
 import io.swarmd.store.home.Homes;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -73,12 +75,20 @@ final class TaskData {
   Set<String> dependencies() {
     Set<String> ids = new LinkedHashSet<>();
     ids.add(SlotHome.id(task.getServiceId(), task.getSlot()));
-    Homes.mountedBy(task).forEach(name -> ids.add(VolumeHome.id(name)));
+    Homes.mountedBy(task).forEach(name -> ids.addAll(List.of(VolumeHome.id(name), VolumeBackup.id(name))));
     homes.forEach(home -> ids.addAll(List.of(home.nodeId(), home.nodeName(), movesTo(home))));
     return ids;
   }
 
   Destination destination() {
+    return Homes.mountedBy(task).stream().flatMap(name -> BackedUpVolumes.state(name, view).stream())
+        .filter(state -> VolumeBackup.holdsTasks(state.getRun())).findFirst()
+        .<Destination>map(state -> new Destination.Absent("", "waits for the "
+            + (VolumeBackup.isRestore(state.getRun()) ? "restore" : "backup") + " of volume " + state.getVolume()))
+        .orElseGet(this::unlessHeld);
+  }
+
+  private Destination unlessHeld() {
     Destination free = homes.isEmpty() ? new Destination.Anywhere() : fromHomes();
     return free instanceof Destination.Absent ? free : inTheWay(free)
         .<Destination>map(other -> new Destination.Occupied(other.getNodeId(), other.getId())).orElse(free);

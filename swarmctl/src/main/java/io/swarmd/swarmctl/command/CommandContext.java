@@ -18,6 +18,7 @@ import io.swarmd.api.v1.RoutesGrpc;
 import io.swarmd.api.v1.SwarmBackupsGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.UsageGrpc;
+import io.swarmd.api.v1.VolumeBackupsGrpc;
 import io.swarmd.api.v1.VolumeHomesGrpc;
 import io.swarmd.api.v1.WaitingGrpc;
 import java.io.InputStream;
@@ -97,6 +98,10 @@ public record CommandContext(InputStream in, PrintStream out, PrintStream err, F
 
   ProblemsGrpc.ProblemsBlockingStub problems(String socket) {
     return ProblemsGrpc.newBlockingStub(connect.apply(socket));
+  }
+
+  VolumeBackupsGrpc.VolumeBackupsBlockingStub volumeBackups(String socket) {
+    return VolumeBackupsGrpc.newBlockingStub(connect.apply(socket));
   }
 
   RoutesGrpc.RoutesBlockingStub routes(String socket) {

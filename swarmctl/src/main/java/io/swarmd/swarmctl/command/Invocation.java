@@ -19,6 +19,7 @@ import io.swarmd.api.v1.RoutesGrpc;
 import io.swarmd.api.v1.SwarmBackupsGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.UsageGrpc;
+import io.swarmd.api.v1.VolumeBackupsGrpc;
 import io.swarmd.api.v1.VolumeHomesGrpc;
 import io.swarmd.api.v1.WaitingGrpc;
 import io.swarmd.model.text.CommaSeparated;
@@ -127,6 +128,11 @@ public final class Invocation {
   /** Changes the homes of volumes; managers of earlier releases do not have this service. */
   public VolumeHomesGrpc.VolumeHomesBlockingStub volumeHomes() {
     return session.volumeHomes(socket);
+  }
+
+  /** Managers of earlier releases do not have this service. */
+  public VolumeBackupsGrpc.VolumeBackupsBlockingStub volumeBackups() {
+    return session.volumeBackups(socket);
   }
 
   /** Managers of earlier releases do not have this service. */

@@ -7,6 +7,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.label.Label;
 import io.swarmd.model.release.Need;
 import io.swarmd.model.release.Release;
@@ -31,7 +32,7 @@ public final class LeaderRelease {
 
   /** Asks the manager only if the spec adds such a label. */
   public static void check(Invocation in, Service stored, ServiceSpec spec) {
-    if (Label.anyIn(spec.getAnnotations().getLabelsMap())) {
+    if (Label.anyIn(spec.getAnnotations().getLabelsMap()) || !BackupLabels.of(spec).isEmpty()) {
       Need.ofLabels(stored, spec).ifPresent(need -> check(in, need));
     }
   }

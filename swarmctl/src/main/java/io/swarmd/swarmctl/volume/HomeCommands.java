@@ -150,6 +150,6 @@ public final class HomeCommands {
   static void print(Invocation in, LocalVolume volume) {
     Columns.properties().property("Name", volume.getName()).property("Status", volume.getState())
         .optional("Home", volume.getNodeName()).optional("Used By", LocalVolumes.users(volume))
-        .optional("Found On", LocalVolumes.copies(volume)).print(in.out());
+        .optional("Backup", volume.getBackup()).optional("Found On", LocalVolumes.copies(volume)).print(in.out());
   }
 }

@@ -81,7 +81,8 @@ public final class VolumeCommands {
         Command.of("remove", "Remove volumes and delete their storage", "<volume ID or name>...",
             ArgumentRule.some("volume ID or name missing"), List.of(FORCE, HomeCommands.YES, HomeCommands.NODE),
             VolumeCommands::remove).alias("rm"),
-        HomeCommands.home(), HomeCommands.forget());
+        HomeCommands.home(), HomeCommands.forget(), VolumeBackupCommands.backup(), VolumeBackupCommands.backups(),
+        VolumeBackupCommands.restore());
   }
 
   /** Scripts pass the output of -q to rm, so local volumes are only in tables unless they are asked for. */

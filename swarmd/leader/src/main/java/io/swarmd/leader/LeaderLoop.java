@@ -21,6 +21,8 @@ import io.swarmd.model.release.Release;
 import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.scaling.TaskUse;
 import io.swarmd.orchestrator.TaskOrchestrator;
+import io.swarmd.orchestrator.backup.BackupNodes;
+import io.swarmd.orchestrator.backup.VolumeBackups;
 import io.swarmd.orchestrator.dependency.SecretAndConfigRotation;
 import io.swarmd.orchestrator.door.DoorService;
 import io.swarmd.orchestrator.enforcer.ConstraintEnforcer;
@@ -91,12 +93,14 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
    * @param hosts make the certificates of routes
    * @param keepers make backups of the swarm
    * @param images lists and removes the images of nodes
+   * @param volumes back volumes up and restore them
    * @param webhook sends messages about problems
    * @param problems finds those of routes and backups
    */
   public record Settings(SecureRandom secrets, Duration networkKeyPeriod, CertificateIssuer.Source issuers,
       ExternalAuthorities authorities, AllocatorSettings allocation, DriverControllers drivers, TaskCommands commands,
       TaskUse use, RequestCounts requests, HostAuthorities hosts, ImagesOnNodes images, BackupKeepers keepers,
+      BackupNodes volumes,
       Webhook.Sender webhook, HiddenProblems problems) {}
 
   /**
@@ -123,6 +127,7 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
         new LeaderLoop("schedules", shared, Schedules::new, Release.THIRD),
         new LeaderLoop("time-limits", shared, TimeLimits::new, Release.FOURTH),
         new LeaderLoop("exec-jobs", shared, () -> new ExecJobs(settings.commands()), Release.THIRD),
+        new LeaderLoop("volume-backups", shared, () -> new VolumeBackups(settings.volumes()), Release.FOURTH),
         new LeaderLoop("scaling", shared, () -> new Scaler(settings.use()), Release.THIRD),
         new LeaderLoop("start-gate", shared, StartGate::new),
         new LeaderLoop("changed-data", shared, SecretAndConfigRotation::new),

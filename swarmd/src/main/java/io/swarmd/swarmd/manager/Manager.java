@@ -160,7 +160,8 @@ public final class Manager implements AutoCloseable {
               settings.availability()),
           Stream.concat(connections.leaderParts(store).stream(),
               parts.leaderParts(connections::callDriver, connections.rpc::exec,
-                  new ImagesOnNodes(connections.images::list, connections.images::remove), this::keepBackup).stream()).toList()));
+                  new ImagesOnNodes(connections.images::list, connections.images::remove), this::keepBackup,
+                  new CalledBackupNodes(connections.rpc)).stream()).toList()));
       Authorization gate = Authorization.remote(() -> identity.current().organization(), this::isRemoved);
       remote = serveRemote(settings, gate);
       undo.keep(remote::shutdownNow);

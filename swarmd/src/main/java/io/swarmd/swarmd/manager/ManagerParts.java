@@ -15,6 +15,7 @@ import io.swarmd.controlapi.access.AccessCheck;
 import io.swarmd.controlapi.access.AccessService;
 import io.swarmd.controlapi.backup.BackupTargetsService;
 import io.swarmd.controlapi.backup.SwarmBackupsService;
+import io.swarmd.controlapi.backup.VolumeBackupsService;
 import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeHomesService;
 import io.swarmd.controlapi.home.VolumeNodes;
@@ -47,6 +48,7 @@ import io.swarmd.membership.role.RoleManager;
 import io.swarmd.membership.service.ChannelHealthProbe;
 import io.swarmd.membership.service.RaftMembershipService;
 import io.swarmd.membership.service.RaftService;
+import io.swarmd.orchestrator.backup.BackupNodes;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.orchestrator.schedule.TaskCommands;
 import io.swarmd.orchestrator.swarmbackup.BackupKeepers;
@@ -145,6 +147,7 @@ final class ManagerParts implements AutoCloseable {
         new RoutesService(lasting, store, group, workers, usage.doors()::addTo),
         new BackupTargetsService(lasting, store, group, workers),
         new ProblemsService(lasting, store, group, workers, new HiddenProblems(usage.doors()::addTo), new HttpWebhook(workers)),
+        new VolumeBackupsService(lasting, store, group, workers),
         watches,
         new LoginService(lasting, store, group, workers),
         new ResourceAllocatorService(lasting, store, group, workers),
@@ -187,11 +190,11 @@ final class ManagerParts implements AutoCloseable {
 
   /** @param drivers make cluster volumes */
   List<Leadership.Part> leaderParts(DriverControllers drivers, TaskCommands commands, ImagesOnNodes images,
-      BackupKeepers keepers) {
+      BackupKeepers keepers, BackupNodes volumes) {
     List<Leadership.Part> parts = new ArrayList<>();
     LeaderLoop.Settings settings = new LeaderLoop.Settings(
         new SecureRandom(), KEY_PERIOD, CertificateIssuer.Source.KEY, externals, self.allocation(),
-        drivers.whileLeading(store), commands, usage, usage.requests(), new AcmeAuthorities(), images, keepers,
+        drivers.whileLeading(store), commands, usage, usage.requests(), new AcmeAuthorities(), images, keepers, volumes,
         new HttpWebhook(workers), new HiddenProblems(usage.doors()::addTo));
     for (LeaderLoop loop : LeaderLoop.all(environment, together, group, settings)) {
       parts.add(new Leadership.Part(loop.name(), term -> loop.start(store, term, metrics)::run));

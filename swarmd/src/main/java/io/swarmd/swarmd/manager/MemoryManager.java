@@ -15,6 +15,7 @@ import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.Metrics;
+import io.swarmd.orchestrator.backup.BackupNodes;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.orchestrator.schedule.TaskCommands;
 import io.swarmd.orchestrator.swarmbackup.BackupKeepers;
@@ -78,7 +79,8 @@ public final class MemoryManager implements AutoCloseable {
           new ManagerParts.Self(identity, new HostAndPort("127.0.0.1", 0), AllocatorSettings.DEFAULTS,
               NodeCertificateService.LATE_RENEWAL)));
       List<Leadership.Part> leading = new ArrayList<>(
-          parts.leaderParts(DriverControllers.NONE, TaskCommands.NONE, ImagesOnNodes.NONE, BackupKeepers.NONE));
+          parts.leaderParts(DriverControllers.NONE, TaskCommands.NONE, ImagesOnNodes.NONE,
+              BackupKeepers.NONE, BackupNodes.NONE));
       leading.add(new Leadership.Part("news", term -> {
         leads.run();
         return () -> {};

@@ -45,6 +45,7 @@ final class MetricNames {
       Map.entry("swarm_node_manager", "Whether this node is a manager."),
       Map.entry("swarm_raft_snapshot_latency_seconds", "Taking a snapshot of the managers' state."),
       Map.entry("swarm_raft_transaction_latency_seconds", "From making an entry of the log until its outcome is known."),
+      Map.entry("swarm_volume_backup_problem", "1 while the last backup of a volume has failed, or one is overdue."),
       Map.entry("swarm_route_certificate_expiry_seconds", "When the certificate of a route ends, in seconds since 1970."),
       Map.entry("swarm_route_problem", "1 while a route does not work, or its certificate is not renewed."),
       Map.entry("swarm_route_requests_total", "Requests that a door has passed on for a route, by the class of their status."),

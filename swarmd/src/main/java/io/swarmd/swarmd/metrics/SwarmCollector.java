@@ -12,11 +12,14 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.BackupPlace;
 import io.swarmd.api.v1.RouteStatus;
+import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.identity.certificate.NodeCredentials;
 import io.swarmd.model.backup.SwarmBackupRecord;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.backup.BackedUpVolumes;
 import io.swarmd.store.route.RouteHealth;
 import java.time.Instant;
 import java.util.List;
@@ -64,7 +67,11 @@ public final class SwarmCollector implements MultiCollector {
     List<RouteStatus> routes = led.map(view -> new RouteHealth(view, Instant.now()).routes()).orElse(List.of());
     List<BackupPlace> backups =
         SwarmBackupRecord.read(led.flatMap(view -> view.get(Table.RESOURCE, SwarmBackupRecord.ID))).getPlacesList();
+    List<VolumeBackupState> volumes = led.map(BackedUpVolumes::resources).orElse(List.of()).stream()
+        .flatMap(resource -> VolumeBackup.of(resource).stream()).filter(VolumeBackupState::hasPlan).toList();
     return MetricSnapshots.of(
+        gauge("swarm_volume_backup_problem", volumes.stream().map(state ->
+            point(Labels.of("volume", state.getVolume()), VolumeBackup.trouble(state, Instant.now()).isEmpty() ? 0 : 1))),
         gauge("swarm_manager_backup_problem", backups.stream().collect(Collectors.toMap(SwarmBackupRecord::describe,
                 place -> SwarmBackupRecord.problem(place, Instant.now()).isPresent() ? 1 : 0, Math::max))
             .entrySet().stream().map(place -> point(Labels.of("place", place.getKey()), place.getValue()))),

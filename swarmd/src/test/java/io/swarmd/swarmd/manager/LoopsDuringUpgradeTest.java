@@ -86,7 +86,7 @@ class LoopsDuringUpgradeTest {
   @Test
   void eachLoopHasOneName() {
     LeaderLoop.Settings settings = new LeaderLoop.Settings(new SecureRandom(), Duration.ofHours(1), null, null,
-        AllocatorSettings.DEFAULTS, null, null, null, null, null, null, null, null, null);
+        AllocatorSettings.DEFAULTS, null, null, null, null, null, null, null, null, null, null);
     assertThat(LeaderLoop.all(environment, environment, null, settings))
         .allSatisfy(loop -> assertThat(loop.control().get().name()).isEqualTo(loop.name()));
   }

@@ -9,6 +9,7 @@ import io.swarmd.agent.docker.engine.NetworkEvents;
 import io.swarmd.agent.docker.image.ImageExchange;
 import io.swarmd.agent.docker.move.LocalVolumeCalls;
 import io.swarmd.agent.docker.move.VolumeMoves;
+import io.swarmd.agent.docker.move.VolumeSteps;
 import io.swarmd.agent.docker.plugin.EngineNames;
 import io.swarmd.agent.docker.plugin.NetworkPlugin;
 import io.swarmd.agent.docker.request.NetworkRequest;
@@ -30,6 +31,8 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.OpenConnection.ToCase;
+import io.swarmd.identity.restic.Restic;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.expansion.PayloadTemplates;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.sticky.Sticky;
@@ -197,6 +200,10 @@ public final class DockerExecutor implements TaskExecutor {
     NodeDescription.Builder node = described.toBuilder();
     node.getEngineBuilder().removeLabels(Sticky.COPIES_LABEL);
     volumes().ifPresent(offered -> node.getEngineBuilder().putLabels(Sticky.COPIES_LABEL, "true"));
+    node.getEngineBuilder().removeLabels(VolumeBackup.RESTIC_LABEL);
+    if (Restic.isInstalled()) {
+      node.getEngineBuilder().putLabels(VolumeBackup.RESTIC_LABEL, "true");
+    }
     return node.build();
   }
 
@@ -222,6 +229,8 @@ public final class DockerExecutor implements TaskExecutor {
         volumes -> features.handle(ToCase.VOLUME, (request, answer) -> volumes.send(request.getVolume(), answer)));
     LocalVolumeCalls local = new LocalVolumeCalls(engine, context.moves());
     features.handle(ToCase.LOCAL_VOLUMES, (request, answer) -> local.answer(request.getLocalVolumes()).writeTo(answer));
+    VolumeSteps steps = new VolumeSteps(engine, context.moves());
+    features.handle(ToCase.VOLUME_STEP, (request, answer) -> steps.answer(request.getVolumeStep()).writeTo(answer));
     return this;
   }
 

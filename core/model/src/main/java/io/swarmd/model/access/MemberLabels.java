@@ -2,6 +2,7 @@ package io.swarmd.model.access;
 
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Mount;
+import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.label.Label;
@@ -57,10 +58,11 @@ final class MemberLabels {
     return Member.first(labels.entrySet(), label -> refusal(member, label.getKey(), label.getValue()));
   }
 
-  /** As {@link #ofOthers}, but members decide whether their tasks keep to a volume's home. */
+  /** As {@link #ofOthers}, but members decide whether their tasks keep to a volume's home, and on its backups. */
   static Optional<String> ofLocalVolume(Member member, Map<String, String> labels) {
     return Member.first(labels.entrySet(), label ->
-        label.getKey().equals(VolumeNames.LABEL) ? Optional.empty() : refusal(member, label.getKey(), label.getValue()));
+        label.getKey().equals(VolumeNames.LABEL) || BackupLabels.ALL.contains(label.getKey()) ? Optional.empty()
+            : refusal(member, label.getKey(), label.getValue()));
   }
 
   private static Optional<String> refusal(Member member, String name, String value) {

@@ -1,10 +1,10 @@
 package io.swarmd.model.backup;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Secret;
 import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.model.secret.InternalSecrets;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -34,19 +34,13 @@ public final class TargetSecrets {
 
   /** Empty for other secrets. */
   public static Optional<BackupTarget> of(Secret secret) {
-    try {
-      return !is(secret) ? Optional.empty() : Optional.of(BackupTarget.parseFrom(secret.getSpec().getData()))
-          .filter(target -> id(target.getName()).equals(secret.getId()));
-    } catch (InvalidProtocolBufferException changedByAdmins) {
-      return Optional.empty();
-    }
+    return Optional.of(InternalSecrets.read(Optional.of(secret).filter(TargetSecrets::is), BackupTarget.getDefaultInstance()))
+        .filter(target -> id(target.getName()).equals(secret.getId()));
   }
 
-  /** No user's secret can have a slash in its name. */
   public static Secret secret(BackupTarget target) {
-    Secret.Builder secret = Secret.newBuilder().setId(id(target.getName())).setInternal(true);
-    secret.getSpecBuilder().setData(target.toByteString()).getAnnotationsBuilder().setName("backup-target/" + target.getName())
-        .putLabels(LABEL, target.getName());
+    Secret.Builder secret = InternalSecrets.with(id(target.getName()), target, Optional.empty()).toBuilder();
+    secret.getSpecBuilder().getAnnotationsBuilder().putLabels(LABEL, target.getName());
     return secret.build();
   }
 

@@ -10,7 +10,9 @@ import static io.swarmd.model.release.Release.THIRD;
 
 import io.swarmd.api.Annotations;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.TargetSecrets;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.container.NodeDevices;
 import io.swarmd.model.container.NodeRequirement;
@@ -152,6 +154,10 @@ public final class KnownLabels {
 
       new Label(VolumeNames.LABEL, Target.VOLUME, SWITCH,
           "`false` gives a local volume no [home](../services/local-volumes.md): its tasks start on any node"),
+      new Label(BackupLabels.SCHEDULE, Target.VOLUME, "`0 3 * * *`", "[backs it up](../services/volume-backups.md) at these times"),
+      new Label(BackupLabels.TO, Target.VOLUME, "`offsite`", "the target of its backups"),
+      new Label(BackupLabels.KEEP, Target.VOLUME, "`7d,4w`, `10`", "which of its backups stay"),
+      new Label(BackupLabels.HOW, Target.VOLUME, "`stop`, `live`, `pg_dumpall -U postgres`", "how it is saved"),
       new Label(RELAY, Target.NODE, SWITCH, "forwards encrypted traffic between nodes that cannot reach each other"),
       new Label(PruneRecord.LABEL, Target.NODE, SWITCH,
           "`false` keeps [old images](../services/images.md#when-a-disk-fills) when its disk fills; on the cluster, for all nodes"),
@@ -176,6 +182,7 @@ public final class KnownLabels {
       reported(NodeDevices.CDI, "its CDI devices"),
       reported(DockerSocketMount.LABEL, "the socket that tasks get in place of Docker's"),
       reported(Door.HAPROXY_LABEL, "`true` if HAProxy is installed"),
+      reported(VolumeBackup.RESTIC_LABEL, "`true` if it can back volumes up with restic"),
       reported(Sticky.COPIES_LABEL, "`true` if it can move volumes"),
       new Label(ShownTask.REMOVED_NODE, Target.TASK, "", "the name of its node, after that was removed"),
       new Label(PastTasks.TEAM, Target.TASK, "", "the team that owned its service when it was created"),

@@ -14,7 +14,9 @@ import io.swarmd.api.v1.OidcProvider;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.TeamQuota;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.TargetSecrets;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.label.Label;
@@ -71,6 +73,8 @@ public record Need(Release release, String what) {
           third("registry login " + secret.getSpec().getAnnotations().getName());
       case Volume volume when !((Volume) before).hasSpec() ->
           third("cluster volume " + volume.getSpec().getAnnotations().getName());
+      case Resource resource when resource.getKind().equals(VolumeBackup.KIND) && ((Resource) before).getId().isEmpty() ->
+          Optional.of(BACKUPS);
       case Resource resource when resource.getId().equals(Policy.ID) -> ofPolicy(Policy.of(resource).message());
       case Resource resource when resource.getKind().equals(VolumeHome.KIND) && ((Resource) before).getId().isEmpty() ->
           Optional.of(VOLUME_HOMES);
@@ -111,7 +115,15 @@ public record Need(Release release, String what) {
             && differs(label, before.getPreviousSpec().getAnnotations(), asked))
         .findFirst().map(label -> new Need(label.since(), "label " + label.name() + " of service " + asked.getName()))
         .map(need -> hasZoneForHelper(asked) && need.release().isBefore(Release.FOURTH)
-            ? new Need(Release.FOURTH, "label " + Schedule.ZONE + " beside those of swarm-cronjob") : need);
+            ? new Need(Release.FOURTH, "label " + Schedule.ZONE + " beside those of swarm-cronjob") : need)
+        .filter(_ -> !addsBackups(before, spec))
+        .or(() -> Optional.of(new Need(Release.FOURTH, "label " + BackupLabels.SCHEDULE + " of a volume of service "
+            + asked.getName())).filter(_ -> addsBackups(before, spec)));
+  }
+
+  private static boolean addsBackups(Service before, ServiceSpec spec) {
+    return Stream.of(before.getSpec(), before.getPreviousSpec())
+        .noneMatch(old -> BackupLabels.of(old).keySet().containsAll(BackupLabels.of(spec).keySet()));
   }
 
   private static boolean hasZoneForHelper(Annotations service) {

@@ -168,7 +168,7 @@ public record ExecJob(String name, Schedule schedule, TaskCommand command, boole
    * Splits as ofelia does, which is not as a shell does. A quote counts only at the beginning of a word, a backslash everywhere.
    * Brackets keep a word together, and from a word that begins with one of {@code |<>#} all the rest is one word.
    */
-  private static List<String> words(String line) {
+  public static List<String> words(String line) {
     List<String> words = new ArrayList<>();
     int at = 0;
     while (at < line.length()) {

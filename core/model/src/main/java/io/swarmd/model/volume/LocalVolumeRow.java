@@ -34,6 +34,7 @@ public record LocalVolumeRow(LocalVolume volume, VolumeCopy copy) {
   }
 
   public String status() {
-    return isBesideHome() ? "unused copy; its home is " + volume.getNodeName() : volume.getState();
+    return isBesideHome() ? "unused copy; its home is " + volume.getNodeName()
+        : volume.getState() + (volume.getBackup().isEmpty() ? "" : "; " + volume.getBackup());
   }
 }

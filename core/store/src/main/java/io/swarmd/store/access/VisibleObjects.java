@@ -18,6 +18,7 @@ import io.swarmd.api.v1.ScheduledCommands;
 import io.swarmd.api.v1.ServiceVersions;
 import io.swarmd.api.v1.Team;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.certificate.CertificateFields;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.network.NetworkTraits;
@@ -71,7 +72,9 @@ public final class VisibleObjects implements StoreView {
       case Volume volume -> volume.getSpec().getAnnotations();
       case Task task -> ofService(task.getServiceId()).orElse(task.getServiceAnnotations());
       case Resource resource -> serviceId(resource).flatMap(this::ofService)
-          .or(() -> VolumeHome.of(resource).map(home -> VolumeNames.owner(home.name()))).orElse(Annotations.getDefaultInstance());
+          .or(() -> VolumeHome.of(resource).map(home -> VolumeNames.owner(home.name())))
+          .or(() -> VolumeBackup.of(resource).map(state -> VolumeNames.owner(state.getVolume())))
+          .orElse(Annotations.getDefaultInstance());
       default -> Annotations.getDefaultInstance();
     };
   }
@@ -106,9 +109,10 @@ public final class VisibleObjects implements StoreView {
       case Network network -> rights.seesAll() || NetworkTraits.ingress(network) || isAllowed(network);
       case Secret _, Config _, Volume _ -> rights.seesAll() || isAllowed(object);
       case Resource resource -> rights.seesAll()
-          && (VolumeHome.of(resource).isPresent() || serviceId(resource).flatMap(this::ofService).isPresent());
+          && (VolumeHome.of(resource).isPresent() || resource.getKind().equals(VolumeBackup.KIND)
+              || serviceId(resource).flatMap(this::ofService).isPresent());
       case Extension extension ->
-          List.of(ServiceHistory.EXTENSION.getId(), ExecRuns.EXTENSION.getId(), SlotHome.KIND, VolumeHome.KIND)
+          List.of(ServiceHistory.EXTENSION.getId(), ExecRuns.EXTENSION.getId(), SlotHome.KIND, VolumeHome.KIND, VolumeBackup.KIND)
               .contains(extension.getId());
       default -> false;
     };
@@ -153,6 +157,10 @@ public final class VisibleObjects implements StoreView {
   private static Resource forViewers(Resource resource) {
     Resource bare = VisibleFields.forViewers(resource);
     Any payload = resource.getPayload();
+    if (resource.getKind().equals(VolumeBackup.KIND)) {
+      return VolumeBackup.of(resource).map(state -> VolumeBackup.resource(VolumeBackup.forViewers(state), Optional.of(bare)))
+          .orElse(bare);
+    }
     try {
       Class<? extends Message> type = isHistory(resource) ? ServiceVersions.class : ScheduledCommands.class;
       return payload.is(type)

@@ -46,6 +46,7 @@ public enum RequiredRole {
       OPERATOR swarmd.v1.VolumeHomes MoveHomes
       ANY_ROLE swarmd.v1.BackupTargets ListBackupTargets
       MEMBER swarmd.v1.BackupTargets AddBackupTarget RemoveBackupTarget
+      MEMBER swarmd.v1.VolumeBackups BackUpVolume RestoreVolume GetVolumeBackup ListVolumeBackups ReadDump
       ANY_ROLE swarmd.v1.Routes ListRoutes
       MEMBER swarmd.v1.Routes RetryCertificate
       ANY_ROLE swarmd.v1.Problems ListHiddenProblems

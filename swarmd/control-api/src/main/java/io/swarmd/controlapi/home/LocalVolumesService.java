@@ -12,6 +12,7 @@ import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.release.Need;
 import io.swarmd.model.sticky.VolumeHome;
@@ -21,6 +22,7 @@ import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.StoredPolicy;
+import io.swarmd.store.backup.BackedUpVolumes;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.release.UpgradeGate;
 import java.util.ArrayList;
@@ -37,6 +39,7 @@ import java.util.stream.Stream;
 /** Lists local volumes from the store and from the nodes, on every manager. Members see those of their stacks. */
 public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImplBase {
 
+  private final Environment environment;
   private final Calls calls;
   private final Store store;
   private final ManagerGroup managers;
@@ -45,6 +48,7 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
 
   /** @param workers compute and send the responses, and wait for the nodes */
   public LocalVolumesService(Environment environment, Store store, ManagerGroup managers, Executor workers, VolumeNodes nodes) {
+    this.environment = environment;
     this.calls = new Calls(environment, store, managers, workers);
     this.store = store;
     this.managers = managers;
@@ -84,6 +88,7 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
     names.addAll(copies.keySet());
     VolumeUses uses = new VolumeUses(view);
     names.forEach(name -> response.addVolumes(uses.describe(name).addAllCopies(copies.getOrDefault(name, List.of()))
+        .setBackup(BackedUpVolumes.state(name, view).map(state -> VolumeBackup.status(state, environment.now())).orElse(""))
         .setOwned(rights.owns(VolumeNames.owner(name)))));
     return response.build();
   }

@@ -18,6 +18,7 @@ import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.call.Spans;
 import io.swarmd.controlapi.listing.Names;
 import io.swarmd.controlapi.network.Ingress;
+import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.constraint.Constraint;
 import io.swarmd.model.constraint.InvalidConstraintException;
 import io.swarmd.model.constraint.KnownKeys;
@@ -42,7 +43,7 @@ final class SpecRules {
     checkTask(spec.getTask(), spec.getAnnotations());
     ModeRules.check(spec);
     EndpointRules.check(spec.getEndpoint());
-    KnownLabels.validate(spec).ifPresent(problem -> {
+    KnownLabels.validate(spec).or(() -> BackupLabels.validate(spec)).ifPresent(problem -> {
       throw Refusal.invalidArgument(problem);
     });
     KnownValues.check(spec);

@@ -11,6 +11,7 @@ import io.swarmd.identity.external.ExternalAuthorities;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SharedLoop;
+import io.swarmd.orchestrator.backup.BackupNodes;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.orchestrator.swarmbackup.BackupKeepers;
 import io.swarmd.simulation.certificate.SimulatedIssuer;
@@ -40,7 +41,8 @@ final class Leadership {
   private Optional<Dispatcher> dispatcher = Optional.empty();
 
   Leadership(ProcessEnvironment environment, Store store, ManagerGroup group, String nodeId, DriverControllers drivers,
-      HostAuthorities hosts, ImagesOnNodes images, BackupKeepers keepers, UsageTracker usage, Observer observer) {
+      HostAuthorities hosts, ImagesOnNodes images, BackupKeepers keepers,
+      BackupNodes volumes, UsageTracker usage, Observer observer) {
     this.environment = environment;
     this.store = store;
     this.group = group;
@@ -49,7 +51,7 @@ final class Leadership {
     this.loops = LeaderLoop.all(environment, new SharedLoop(environment, "loops"), group, new LeaderLoop.Settings(
         new Secrets(environment.random()), NetworkKeyRotation.PERIOD, SimulatedIssuer::of,
         ExternalAuthorities.unreachable(), AllocatorSettings.DEFAULTS,
-        drivers.whileLeading(store), this::runCommand, usage, usage.requests(), hosts, images, keepers,
+        drivers.whileLeading(store), this::runCommand, usage, usage.requests(), hosts, images, keepers, volumes,
         observer::webhookIsCalled, new HiddenProblems(usage.doors()::addTo)));
     store.onLeadership(environment.newLoop("leadership"), this::changed);
   }

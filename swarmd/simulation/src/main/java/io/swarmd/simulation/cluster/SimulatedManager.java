@@ -16,6 +16,7 @@ import io.swarmd.dispatcher.usage.UsageTracker;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.orchestrator.backup.BackupNodes;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.orchestrator.swarmbackup.BackupKeepers;
 import io.swarmd.simulation.machine.ProcessEnvironment;
@@ -46,6 +47,7 @@ public final class SimulatedManager {
   private final BackupKeepers keepers;
   private final Observer observer;
   private Duration clockShift = Duration.ZERO;
+  private BackupNodes volumes = BackupNodes.NONE;
   private Optional<Running> running = Optional.empty();
 
   /** The parts that are lost in a crash. */
@@ -85,7 +87,8 @@ public final class SimulatedManager {
     ProcessEnvironment process = new ProcessEnvironment(machine, clockShift);
     LocalStore store = LocalStore.start(process, group.log(member), Metrics.NONE);
     UsageTracker usage = new UsageTracker(process, store);
-    Leadership leadership = new Leadership(process, store, members, place(), drivers, hosts, images, keepers, usage, observer);
+    Leadership leadership = new Leadership(process, store, members, place(),
+        drivers, hosts, images, keepers, volumes, usage, observer);
     ControlService control =
         new ControlService(process, observer.storeOf("control-api", store), members, Runnable::run);
     NetworkFeed networks = new NetworkFeed(process, store, NetworkLimits.standard());
@@ -121,6 +124,11 @@ public final class SimulatedManager {
   public Optional<VolumeHomesService> homes() {
     return running.map(now -> new VolumeHomesService(now.process(), observer.storeOf("control-api", now.store()), members,
         Runnable::run, (_, _) -> CompletableFuture.completedFuture(Map.of())));
+  }
+
+  /** Sets who answers for the nodes about backups, from the next start on. */
+  public void backUpBy(BackupNodes nodes) {
+    volumes = nodes;
   }
 
   /** Whether this manager considers itself the leader. */

@@ -146,7 +146,7 @@ public final class VolumeMoves implements AutoCloseable {
     forget(name);
   }
 
-  private synchronized void forget(String name) throws IOException {
+  synchronized void forget(String name) throws IOException {
     records().remove(name);
     Optional.ofNullable(deletions.remove(name)).ifPresent(deletion -> deletion.cancel(false));
   }
@@ -244,7 +244,7 @@ public final class VolumeMoves implements AutoCloseable {
     log.info("volume {} was sent to the node of task {}", volume.name(), call.getTaskId());
   }
 
-  private void requireUnused(Volume volume) throws IOException {
+  void requireUnused(Volume volume) throws IOException {
     for (EngineVolumes.User user : volumes.users(volume.name())) {
       if (user.runs()) {
         throw new IOException("container " + user.name() + " runs with the volume: stop it");

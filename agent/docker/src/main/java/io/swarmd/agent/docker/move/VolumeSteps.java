@@ -1,0 +1,260 @@
+package io.swarmd.agent.docker.move;
+
+import io.swarmd.agent.access.TaskConnection;
+import io.swarmd.agent.docker.access.ContainerAccess;
+import io.swarmd.agent.docker.engine.Engine;
+import io.swarmd.agent.docker.move.EngineVolumes.Volume;
+import io.swarmd.agent.system.SystemCalls;
+import io.swarmd.api.v1.TaskCommand;
+import io.swarmd.api.v1.VolumeBackupPlan;
+import io.swarmd.api.v1.VolumeRun;
+import io.swarmd.api.v1.VolumeStepAnswer;
+import io.swarmd.api.v1.VolumeStepCall;
+import io.swarmd.identity.restic.Restic;
+import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.schedule.ExecJob;
+import io.swarmd.model.text.VisibleText;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Does the steps of backups and restores. A step outlives the call that began it, and so the leader. Thread-safe. */
+public final class VolumeSteps {
+
+  private static final Logger log = LoggerFactory.getLogger(VolumeSteps.class);
+  /** The leader waits longer than this. */
+  private static final int ANSWER_SECONDS = 10;
+  /** restic has saved what it could read. */
+  private static final int INCOMPLETE = 3;
+  private static final Pattern SNAPSHOT = Pattern.compile("snapshot (\\p{XDigit}+) saved");
+  /** Beside the files of the spare volume, until the swap. */
+  private static final String FETCHED = "fetched";
+  private static final int KEPT_CHARACTERS = 300;
+
+  private record Begun(VolumeRun run, Future<String> error) {}
+
+  private final Engine engine;
+  private final VolumeMoves moves;
+  /** The last step of each volume. */
+  private final Map<String, Begun> steps = new ConcurrentHashMap<>();
+
+  public VolumeSteps(Engine engine, VolumeMoves moves) {
+    this.engine = engine;
+    this.moves = moves;
+  }
+
+  public VolumeStepAnswer answer(VolumeStepCall call) throws IOException {
+    Begun step = steps.compute(call.getVolume(), (_, last) -> last != null && last.run().equals(call.getRun()) ? last : begin(call));
+    try {
+      return VolumeStepAnswer.newBuilder().setError(step.error().get(ANSWER_SECONDS, TimeUnit.SECONDS)).setDone(true).build();
+    } catch (TimeoutException goesOn) {
+      return VolumeStepAnswer.getDefaultInstance();
+    } catch (ExecutionException failure) {
+      throw new IOException(failure.getCause());
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new IOException("it is stopping", interrupted);
+    }
+  }
+
+  private Begun begin(VolumeStepCall call) {
+    FutureTask<String> work = new FutureTask<>(() -> {
+      try {
+        take(call);
+        return "";
+      } catch (IOException | RuntimeException failure) {
+        String reason = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+        log.warn("volume {}: {}", call.getVolume(),
+            VisibleText.value(VolumeBackup.failure(call.getRun().toBuilder().setError(reason).build())));
+        return reason;
+      }
+    });
+    Thread.ofPlatform().daemon().name("volume-backup").start(work);
+    return new Begun(call.getRun(), work);
+  }
+
+  private void take(VolumeStepCall call) throws IOException {
+    Restic restic = new Restic(call.getTarget());
+    String name = call.getVolume();
+    VolumeRun run = call.getRun();
+    switch (run.getStep()) {
+      case CHECK -> {
+        if (!BackupLabels.isDump(run.getPlan())) {
+          directory(existing(name));
+        }
+        restic.prepare();
+      }
+      case SAVE -> save(call, restic);
+      case TIDY -> restic.run(Stream.concat(Stream.of("forget", "--quiet", "--prune", "--group-by=host", "--host=" + name,
+          "--tag=" + VolumeBackup.TAG), BackupLabels.keep(run.getPlan()).stream()).toArray(String[]::new));
+      case FETCH -> moves.exclusively(run.getSpare(), () -> fetch(name, run, restic));
+      case SWAP -> moves.exclusively(name, () -> swap(name, run.getSpare()));
+      case WAIT, STOP, UNRECOGNIZED -> throw new IOException("its node does not know this step: upgrade its swarmd");
+    }
+  }
+
+  private Volume existing(String name) throws IOException {
+    return moves.volumes().find(name).orElseThrow(() -> new IOException("its node has no volume " + name));
+  }
+
+  private Path directory(Volume volume) throws IOException {
+    Path directory = Path.of(volume.directory());
+    if (!volume.isLocal()) {
+      throw new IOException("the volume has another driver or the option device, so only a dump command can save it");
+    }
+    if (!engine.isOnThisMachine() || !directory.endsWith(EngineVolumes.DATA) || !VolumeFiles.canUse(directory.getParent())) {
+      throw new IOException("swarmd cannot reach the files of the volume: it must run as root on the machine of its Engine");
+    }
+    return directory;
+  }
+
+  private void save(VolumeStepCall call, Restic restic) throws IOException {
+    String name = call.getVolume();
+    VolumeBackupPlan plan = call.getRun().getPlan();
+    if (BackupLabels.isDump(plan)) {
+      dump(call, restic);
+    } else if (plan.getHow().equals(BackupLabels.LIVE)) {
+      saveFiles(name, restic, true);
+    } else {
+      // No task starts meanwhile, even if the leader gives up.
+      moves.exclusively(name, () -> {
+        moves.requireUnused(existing(name));
+        saveFiles(name, restic, false);
+      });
+    }
+    log.info("volume {} is backed up to {}", name, plan.getTarget());
+  }
+
+  /** From above, so that the owner and mode of the volume itself are saved. */
+  private void saveFiles(String name, Restic restic, boolean live) throws IOException {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    try {
+      restic.run(directory(existing(name)).getParent(), output,
+          List.of("backup", "--host=" + name, "--tag=" + VolumeBackup.TAG, EngineVolumes.DATA));
+    } catch (Restic.Failure failure) {
+      boolean incomplete = failure.exitCode() == INCOMPLETE;
+      if (incomplete && live && failure.errors().lines()
+          .allMatch(line -> line.startsWith("Warning: ") || line.contains("no such file or directory"))) {
+        return;
+      }
+      Matcher snapshot = SNAPSHOT.matcher(output.toString(StandardCharsets.UTF_8));
+      if (incomplete && snapshot.find()) {
+        restic.run("forget", snapshot.group(1));
+      }
+      throw failure;
+    }
+  }
+
+  private void dump(VolumeStepCall call, Restic restic) throws IOException {
+    String container = moves.volumes().users(call.getVolume()).stream().filter(user -> user.runs() && user.isTask()
+            && user.labels().path("com.docker.swarm.task.id").asText().equals(call.getTaskId()))
+        .findFirst().orElseThrow(() -> new IOException("no task runs in which the dump command can run")).id();
+    try (TaskConnection command = new ContainerAccess(engine,
+        () -> engine.ask(client -> client.inspectContainerCmd(container).exec()))
+        .run(TaskCommand.newBuilder().addAllWords(ExecJob.words(call.getRun().getPlan().getHow())).build())) {
+      try {
+        restic.save(VolumeBackup.DUMP, into -> new Dump(into).read(command), "--host=" + call.getVolume(),
+            "--tag=" + VolumeBackup.TAG, "--tag=" + VolumeBackup.DUMP);
+      } catch (IOException failure) {
+        // It would keep its locks in the database.
+        command.kill();
+        throw failure;
+      }
+    }
+  }
+
+  /** Passes the output of a command on, and keeps the end of its errors. */
+  private static final class Dump implements TaskConnection.Listener {
+
+    private final OutputStream into;
+    private final StringBuilder errors = new StringBuilder();
+    private boolean isEmpty = true;
+
+    Dump(OutputStream into) {
+      this.into = into;
+    }
+
+    void read(TaskConnection command) throws IOException {
+      try {
+        int exitCode = command.listen(this).orElse(-1);
+        if (exitCode != 0) {
+          throw new IOException("the dump command ended with " + exitCode
+              + (errors.isEmpty() ? "" : ": " + errors.toString().strip().replaceAll("\\s+", " ")));
+        }
+        if (isEmpty) {
+          throw new IOException("the dump command printed nothing: it has to write to standard output");
+        }
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+        throw new IOException("its node is stopping", interrupted);
+      }
+    }
+
+    @Override
+    public void output(byte[] bytes, int length) throws IOException {
+      isEmpty = isEmpty && length == 0;
+      into.write(bytes, 0, length);
+    }
+
+    @Override
+    public void errorOutput(byte[] bytes, int length) {
+      errors.append(new String(bytes, 0, length, StandardCharsets.UTF_8)).delete(0, Math.max(0, errors.length() - KEPT_CHARACTERS));
+    }
+  }
+
+  private void fetch(String name, VolumeRun run, Restic restic) throws IOException {
+    Optional<Volume> present = moves.volumes().find(name);
+    if (present.isPresent()) {
+      directory(present.get());
+    }
+    // An earlier process may have fetched a part.
+    moves.volumes().remove(run.getSpare(), _ -> false, "the volume");
+    Path fetched = directory(moves.volumes().create(run.getSpare(), Map.of())).resolveSibling(FETCHED);
+    restic.run("restore", run.getSnapshot(), "--quiet", "--no-lock", "--verify", "--target=" + fetched);
+    if (!Files.isDirectory(fetched.resolve(EngineVolumes.DATA), LinkOption.NOFOLLOW_LINKS)) {
+      throw new IOException("the backup does not hold the files of a volume");
+    }
+    SystemCalls.syncFileSystem(fetched.toString());
+  }
+
+  /** Engines cannot rename a volume, so the directories change places. After a crash at any point this can be done again. */
+  private void swap(String name, String spareName) throws IOException {
+    Volume volume = moves.volumes().create(name, Map.of());
+    Path own = directory(volume);
+    Path spare = directory(existing(spareName));
+    Path fetched = spare.resolveSibling(FETCHED).resolve(EngineVolumes.DATA);
+    if (Files.exists(fetched, LinkOption.NOFOLLOW_LINKS)) {
+      moves.requireUnused(volume);
+      moves.forget(name);
+      if (Files.exists(own)) {
+        Files.move(own, spare, StandardCopyOption.ATOMIC_MOVE);
+      }
+      Files.move(fetched, own, StandardCopyOption.ATOMIC_MOVE);
+    } else if (!Files.isDirectory(fetched.getParent())) {
+      throw new IOException("the fetched files are gone");
+    }
+    SystemCalls.syncFileSystem(own.toString());
+    log.info("volume {} is restored; volume {} has what it held before", name, spareName);
+  }
+}

@@ -1,0 +1,125 @@
+package io.swarmd.model.backup;
+
+import io.swarmd.api.Mount;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.VolumeBackupPlan;
+import io.swarmd.model.schedule.Cron;
+import io.swarmd.model.schedule.ExecJob;
+import io.swarmd.model.schedule.InvalidScheduleException;
+import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.sticky.VolumeNames;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The labels by which a volume asks for backups (docs/services/volume-backups.md). They stand on its mounts. Pure. */
+public final class BackupLabels {
+
+  public static final String SCHEDULE = "swarmd.backup";
+  public static final String TO = "swarmd.backup.to";
+  public static final String KEEP = "swarmd.backup.keep";
+  public static final String HOW = "swarmd.backup.how";
+  public static final List<String> ALL = List.of(SCHEDULE, TO, KEEP, HOW);
+  public static final String STOP = "stop";
+  public static final String LIVE = "live";
+
+  private static final String USUAL_KEEP = "7d,4w";
+  private static final Duration LATE = Duration.ofHours(1);
+  private static final int LONGEST = 4000;
+  private static final Pattern COUNT = Pattern.compile("([1-9]\\d{0,4})([hdwmy]?)");
+  private static final Map<String, String> OPTIONS = Map.of("", "--keep-last=", "h", "--keep-hourly=", "d", "--keep-daily=",
+      "w", "--keep-weekly=", "m", "--keep-monthly=", "y", "--keep-yearly=");
+
+  private BackupLabels() {}
+
+  public static boolean isSet(Mount mount) {
+    return mount.getVolumeOptions().containsLabels(SCHEDULE);
+  }
+
+  /** The plans of a service's volumes, by their names. */
+  public static Map<String, VolumeBackupPlan> of(ServiceSpec service) {
+    List<Mount> mounts = service.getTask().getContainer().getMountsList();
+    if (mounts.isEmpty()) {
+      return Map.of();
+    }
+    Map<String, VolumeBackupPlan> plans = new TreeMap<>();
+    mounts.stream().filter(mount -> isSet(mount) && problem(mount, service).isEmpty())
+        .forEach(mount -> VolumeNames.mounted(mount, service).forEach(name -> plans.putIfAbsent(name, plan(mount))));
+    return plans;
+  }
+
+  private static VolumeBackupPlan plan(Mount mount) {
+    Mount.VolumeOptions options = mount.getVolumeOptions();
+    return VolumeBackupPlan.newBuilder().setSchedule(options.getLabelsOrDefault(SCHEDULE, "").strip())
+        .setTarget(options.getLabelsOrDefault(TO, "").strip()).setKeep(options.getLabelsOrDefault(KEEP, USUAL_KEEP).strip())
+        .setHow(options.getLabelsOrDefault(HOW, STOP).strip()).build();
+  }
+
+  /** Returns why managers reject the labels of a service's volumes. */
+  public static Optional<String> validate(ServiceSpec service) {
+    return service.getTask().getContainer().getMountsList().stream().flatMap(mount -> problem(mount, service)
+        .map(problem -> "volume " + (mount.getSource().isEmpty() ? mount.getTarget() : mount.getSource()) + ": label " + problem)
+        .stream()).findFirst();
+  }
+
+  private static Optional<String> problem(Mount mount, ServiceSpec service) {
+    if (!isSet(mount)) {
+      return ALL.stream().filter(mount.getVolumeOptions()::containsLabels).findFirst()
+          .map(label -> label + ": there is no label " + SCHEDULE + " with the times, such as '0 3 * * *'");
+    }
+    VolumeBackupPlan plan = plan(mount);
+    try {
+      schedule(plan);
+    } catch (InvalidScheduleException unreadable) {
+      return Optional.of(SCHEDULE + ": " + unreadable.getMessage());
+    }
+    if (!plan.getTarget().isEmpty() && !TargetSecrets.isName(plan.getTarget())) {
+      return Optional.of(TO + ": write a name from \"swarmctl backup target ls\"");
+    }
+    if (keep(plan).isEmpty()) {
+      return Optional.of(KEEP + ": write how many stay, as in 10, or for how many hours, days, weeks, months and years one stays, "
+          + "as in 24h,7d,4w,6m,1y");
+    }
+    if (plan.getHow().length() > LONGEST || ExecJob.words(plan.getHow()).isEmpty()) {
+      return Optional.of(HOW + ": write " + STOP + ", " + LIVE + " or a command that prints a dump");
+    }
+    if (mount.getType() != Mount.Type.VOLUME || !VolumeNames.followsHome(mount, service)
+        || VolumeNames.mounted(mount, service.getAnnotations(), 1).isEmpty()) {
+      return Optional.of(SCHEDULE + ": only a named local volume with a home is backed up, and this one can have none");
+    }
+    return !isDump(plan) && mount.getVolumeOptions().getDriverConfig().containsOptions("device")
+        ? Optional.of(HOW + ": a volume with the option device needs a dump command") : Optional.empty();
+  }
+
+  /** @throws InvalidScheduleException unless the plan is from {@link #of} */
+  public static Schedule schedule(VolumeBackupPlan plan) {
+    return new Schedule(plan.getSchedule(), Cron.parse(plan.getSchedule(), ZoneOffset.UTC), false, LATE, OptionalLong.empty(),
+        false);
+  }
+
+  public static boolean isDump(VolumeBackupPlan plan) {
+    return !plan.getHow().equals(STOP) && !plan.getHow().equals(LIVE);
+  }
+
+  /**
+   * The options of {@code restic forget}; empty if the label cannot be read. restic keeps the last backup of each day, so one by
+   * hand after a mishap would remove the good one of that night. Hence all of the last day stay, unless a number says how many.
+   */
+  public static List<String> keep(VolumeBackupPlan plan) {
+    Map<String, String> options = new TreeMap<>();
+    for (String part : plan.getKeep().split("[,\\s]+", -1)) {
+      Matcher count = COUNT.matcher(part);
+      if (!count.matches() || options.put(count.group(2), OPTIONS.get(count.group(2)) + count.group(1)) != null) {
+        return List.of();
+      }
+    }
+    options.putIfAbsent("", "--keep-within=24h");
+    return List.copyOf(options.values());
+  }
+}

@@ -1,0 +1,127 @@
+package io.swarmd.model.backup;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.swarmd.api.Annotations;
+import io.swarmd.api.Extension;
+import io.swarmd.api.Resource;
+import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.api.v1.VolumeRun;
+import io.swarmd.api.v1.VolumeRun.Step;
+import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.time.WireTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/** The resource with the backups and restores of one volume, and what it means. Pure. */
+public final class VolumeBackup {
+
+  public static final String KIND = "swarmd.volume-backup";
+  public static final Extension EXTENSION = Extension.newBuilder().setId(KIND)
+      .setAnnotations(Annotations.newBuilder().setName(KIND)).setDescription("Backups of volumes, kept by managers").build();
+  /** The engine label of a node that has restic. */
+  public static final String RESTIC_LABEL = "swarmd.restic";
+  /** All snapshots of volumes have this tag, and their volume's name as their host. */
+  public static final String TAG = "swarmd-volume";
+  /** The further tag of a dump, and the name of its file. */
+  public static final String DUMP = "dump";
+
+  private static final Duration OVERDUE = Duration.ofHours(1);
+  /** The first backup of a large volume takes long. */
+  private static final Duration OVERDUE_WHILE_BUSY = Duration.ofHours(12);
+
+  private VolumeBackup() {}
+
+  public static String id(String volume) {
+    return KIND + VolumeHome.id(volume).substring(VolumeHome.KIND.length());
+  }
+
+  /** Empty for other resources. */
+  public static Optional<VolumeBackupState> of(Resource resource) {
+    try {
+      return !resource.getKind().equals(KIND) ? Optional.empty()
+          : Optional.of(resource.getPayload().unpack(VolumeBackupState.class))
+              .filter(state -> id(state.getVolume()).equals(resource.getId()));
+    } catch (InvalidProtocolBufferException changedByAdmins) {
+      return Optional.empty();
+    }
+  }
+
+  /** The resource to store, with the version of the one that it replaces. */
+  public static Resource resource(VolumeBackupState state, Optional<Resource> stored) {
+    String id = id(state.getVolume());
+    return stored.map(Resource::toBuilder)
+        .orElseGet(() -> Resource.newBuilder().setId(id).setKind(KIND).setAnnotations(Annotations.newBuilder().setName(id)))
+        .setPayload(Any.pack(state)).build();
+  }
+
+  /** Without the errors, as they may hold what a dump command wrote. */
+  public static VolumeBackupState forViewers(VolumeBackupState state) {
+    VolumeBackupState.Builder shown = state.toBuilder().clearLastRestore();
+    if (!state.getLastBackup().getError().isEmpty()) {
+      shown.getLastBackupBuilder().setError("its owners see why");
+    }
+    return shown.build();
+  }
+
+  public static boolean isRestore(VolumeRun run) {
+    return !run.getSnapshot().isEmpty();
+  }
+
+  /** Whether no task with the volume may start. Nothing else keeps them stopped, so they start when the run goes on or ends. */
+  public static boolean holdsTasks(VolumeRun run) {
+    return run.getStep() == Step.STOP || run.getStep() == Step.SWAP
+        || run.getStep() == Step.SAVE && run.getPlan().getHow().equals(BackupLabels.STOP);
+  }
+
+  /** What is wrong with the backups of a volume, as a sentence that names it. Empty if nothing is, and for other resources. */
+  public static Optional<String> problem(Resource resource, Instant now) {
+    return of(resource).flatMap(state -> trouble(state, now).map(text -> "volume " + state.getVolume() + ": " + text));
+  }
+
+  /** As {@link #problem}, without the name. The text stays the same while the trouble does. */
+  public static Optional<String> trouble(VolumeBackupState state, Instant now) {
+    if (!state.hasPlan()) {
+      return Optional.empty();
+    }
+    if (!state.getObstacle().isEmpty()) {
+      return Optional.of("no backup can be made: " + state.getObstacle());
+    }
+    if (!state.getLastBackup().getError().isEmpty()) {
+      return Optional.of(failure(state.getLastBackup()));
+    }
+    Instant owed = WireTime.instant(state.getOwed());
+    return state.hasOwed() && now.isAfter(owed.plus(state.hasRun() ? OVERDUE_WHILE_BUSY : OVERDUE))
+        ? Optional.of("the backup is overdue since " + owed) : Optional.empty();
+  }
+
+  /** For a run with an error. */
+  public static String failure(VolumeRun run) {
+    return (isRestore(run) ? "the restore failed: "
+        : run.getStep() == Step.TIDY ? "the backup was made, but old ones were not removed: " : "the backup failed: ")
+        + run.getError();
+  }
+
+  /** What a run does now. */
+  public static String doing(VolumeRun run) {
+    return switch (run.getStep()) {
+      case WAIT -> "waits for other backups, jobs or updates";
+      case CHECK -> "tries target " + run.getPlan().getTarget();
+      case FETCH -> "fetches the files from " + run.getPlan().getTarget();
+      case STOP -> "stops the tasks";
+      case SAVE -> "saves to " + run.getPlan().getTarget();
+      case SWAP -> "puts the files in place";
+      case TIDY, UNRECOGNIZED -> "removes old backups";
+    };
+  }
+
+  /** For {@code volume ls}; empty if there is nothing to say. */
+  public static String status(VolumeBackupState state, Instant now) {
+    return state.hasRun() ? (isRestore(state.getRun()) ? "a restore " : "a backup ") + doing(state.getRun())
+        : trouble(state, now).orElse(state.hasSaved()
+            ? "backed up " + WireTime.instant(state.getSaved()).truncatedTo(ChronoUnit.SECONDS)
+            : state.hasPlan() ? "no backup yet" : "");
+  }
+}

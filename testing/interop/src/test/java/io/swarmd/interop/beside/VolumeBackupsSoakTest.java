@@ -1,0 +1,305 @@
+package io.swarmd.interop.beside;
+
+import static io.swarmd.testtools.Waits.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import io.swarmd.interop.Swarm;
+import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.testtools.Checkout;
+import io.swarmd.testtools.Tools;
+import io.swarmd.testtools.engine.Daemon;
+import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.engine.Output;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** PostgreSQL under load on three machines with real Engines, backed up to SeaweedFS, through the launcher of swarmctl. */
+@Tag("soak")
+@Timeout(1800)
+class VolumeBackupsSoakTest {
+
+  private static final Duration LONG = Duration.ofMinutes(6);
+  private static final String BIN = "/usr/lib/postgresql/15/bin";
+  /** The tasks take PostgreSQL from this machine. Owners are set only for a new database, so a restore has to bring them. */
+  private static final String FILE = """
+      x-task: &task
+        image: IMAGE
+        environment: {PATH: "BIN:/usr/bin", PGUSER: postgres, PGHOST: /tmp}
+        deploy: {restart_policy: {delay: 0s}}
+      services:
+        db:
+          <<: *task
+          stop_signal: SIGINT
+          volumes: ["db:/data", "/usr:/usr:ro", "/etc/passwd:/etc/passwd:ro"]
+          command:
+            - bash
+            - -ec
+            - |
+              chmod 1777 /tmp
+              as="setpriv --reuid postgres --regid 1 --clear-groups"
+              [ -e /data/PG_VERSION ] || { chown postgres /data; $$as initdb -N /data; }
+              (until pg_isready; do sleep 0.2; done; psql -c 'table pgbench_branches' || pgbench -i -s 2
+               exec pgbench -n -R 50 -T 9999) > /tmp/load 2>&1 &
+              exec $$as postgres -D /data -k /tmp
+        notes:
+          <<: *task
+          stop_grace_period: 0s
+          command: [sleep, "9999"]
+          volumes: ["notes:/data", "dump:/dump", "/usr:/usr:ro"]
+      volumes:
+        db: {labels: {swarmd.backup: "WHEN", swarmd.backup.to: offsite, swarmd.backup.how: "HOW"}}
+        notes: {labels: {swarmd.backup: "0 0 29 2 *", swarmd.backup.how: live, swarmd.backup.keep: "2"}}
+        dump: {labels: {swarmd.backup: "0 0 29 2 *", swarmd.backup.how: "sh -c 'cat /dump/rows; test -e /dump/good'"}}
+      """.replace("IMAGE", PythonImage.NAME).replace("BIN", BIN);
+  private static final String NEVER = "0 0 29 2 *";
+
+  @TempDir
+  private Path kept;
+  private MachineSwarm machines;
+  private Engines engines;
+  private Daemon weed;
+  private String keys = "AWS_ACCESS_KEY_ID=the-key\nAWS_SECRET_ACCESS_KEY=the-secret\n";
+
+  @AfterEach
+  void stop() throws IOException {
+    if (machines != null) {
+      machines.close();
+    }
+  }
+
+  @Test
+  void rowsOutliveFailuresTheHomeAndTheSwarm() throws Exception {
+    Machine.needPrograms();
+    Tools.need("restic", "weed", "curl");
+    assumeThat(Path.of(BIN, "pg_amcheck")).exists();
+    startSwarm(3);
+    keys += swarmctl("backup", "target", "add", "offsite", repository(), "--keys", keysFile()).orFail().lines()
+        .filter(line -> line.startsWith("RESTIC_PASSWORD=")).findFirst().orElseThrow() + "\n";
+    assertThat(deploy("0 25 * * *", "stop").text()).contains("volume shop_db: label swarmd.backup");
+    deploy(NEVER, "stop").orFail();
+    awaitRowsAbove(0);
+
+    liveBackupsAreRestoredByTheirTime();
+    dumpThatFailsIsNoBackup();
+    long rows = backupOutlivesTheLeader();
+    restoreOutlivesTheHome(rows);
+    scheduledDumpHasTheRows(rows);
+    targetThatIsDownOrFullLosesNothing();
+    newSwarmNeedsOnlyTheTarget(rows);
+  }
+
+  private void liveBackupsAreRestoredByTheirTime() {
+    String container = container("shop_notes");
+    for (String note : List.of("one", "two", "three")) {
+      in("shop_notes", "echo " + note + " > /data/note").orFail();
+      swarmctl("volume", "backup", "shop_notes").orFail();
+    }
+    assertThat(container("shop_notes")).isEqualTo(container);
+    List<String> listed = swarmctl("volume", "backups", "shop_notes").orFail().lines().skip(2).toList();
+    assertThat(listed).hasSize(2);
+    swarmctl("volume", "restore", "-f", "shop_notes", "--at", listed.getFirst().split(" +")[1]).orFail();
+    await().atMost(LONG).ignoreExceptions().until(() -> in("shop_notes", "cat /data/note").orFail().strip(), "two"::equals);
+    assertThat(report(swarmctl("volume", "ls", "--local").orFail())).contains("shop_notes.before-", "in use; backed up 2");
+    assertThat(restic("dump --host shop_notes latest /_data/note").orFail().strip()).isEqualTo("three");
+  }
+
+  private void dumpThatFailsIsNoBackup() {
+    in("shop_notes", "echo whole > /dump/rows; touch /dump/good").orFail();
+    swarmctl("volume", "backup", "shop_dump").orFail();
+    in("shop_notes", "echo half > /dump/rows; rm /dump/good").orFail();
+    assertThat(report(swarmctl("volume", "backup", "shop_dump").text())).contains("the dump command ended with 1");
+    assertThat(backups("shop_dump")).hasSize(1);
+    assertThat(swarmctl("volume", "restore", "shop_dump").orFail()).contains("whole").doesNotContain("half");
+    assertThat(swarmctl("volume", "ls", "--local").orFail()).containsPattern("shop_dump .* the backup failed");
+  }
+
+  /** Returns the rows that the backup has at least. */
+  private long backupOutlivesTheLeader() {
+    swarmctl("volume", "backup", "shop_db").orFail();
+    List<String> before = backups("shop_db");
+    long rows = awaitRowsAbove(awaitRowsAbove(0));
+    Swarmd leader = machines.leader();
+    Swarmd other = machines.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+    CompletableFuture<Output> backup = CompletableFuture.supplyAsync(() -> swarmctl(other, "volume", "backup", "shop_db"));
+    await().atMost(LONG).pollInterval(Duration.ofMillis(100))
+        .until(() -> machines.nodes().stream().noneMatch(node -> engines.of(node).container("shop_db").isPresent()));
+    leader.kill();
+    assertThat(backup).isNotDone();
+    leader.start();
+    report(backup.join().orFail());
+    machines.awaitReady();
+    assertThat(backups("shop_db")).containsAll(before).hasSizeGreaterThan(before.size());
+    awaitRowsAbove(rows);
+    return rows;
+  }
+
+  private void restoreOutlivesTheHome(long rows) {
+    Swarmd home = nodeOf("shop_db");
+    MachineSwarm.cutPower(home);
+    Swarmd next = machines.running();
+    await().atMost(LONG).until(() -> swarmctl("volume", "ls", "--local").text().contains("has volume shop_db: it is down"));
+    assertThat(swarmctl("volume", "restore", "-f", "shop_db").text()).contains("has lost its home", "--node");
+    report(swarmctl("volume", "restore", "-f", "shop_db", "--node", next.machine().name()).orFail());
+    requireSoundDatabase(rows);
+    assertThat(nodeOf("shop_db")).isSameAs(next);
+  }
+
+  private void requireSoundDatabase(long rows) {
+    awaitRowsAbove(0);
+    // The load goes on, so only the rows from before this start count.
+    assertThat(Long.parseLong(sql("select count(*) from pgbench_history where mtime < pg_postmaster_start_time()")))
+        .isGreaterThanOrEqualTo(rows);
+    assertThat(sql("select (select sum(abalance) from pgbench_accounts) = (select sum(delta) from pgbench_history),"
+        + " (select count(*) from pgbench_accounts)")).isEqualTo("t|200000");
+    in("shop_db", "pg_amcheck --install-missing --heapallindexed postgres").orFail();
+    report("pg_amcheck passes with at least " + rows + " rows of history");
+  }
+
+  private void scheduledDumpHasTheRows(long rows) throws IOException {
+    deploy("@every 20s", "pg_dumpall").orFail();
+    await().atMost(LONG).until(() -> swarmctl("volume", "backups", "shop_db").text().contains("dump"));
+    deploy(NEVER, "stop").orFail();
+    Path dump = kept.resolve("dump.sql");
+    machines.running().machine().run("sh", "-c", Checkout.file("bin/swarmctl") + " --socket " + machines.running().socket()
+        + " volume restore shop_db > " + dump).orFail();
+    List<String> lines = Files.readAllLines(dump);
+    assertThat(lines).contains("-- PostgreSQL database cluster dump complete").hasSizeGreaterThan(200_000 + (int) rows);
+    report("the dump has " + Files.size(dump) + " bytes");
+    awaitRowsAbove(rows);
+    await().atMost(LONG).until(() -> swarmctl("volume", "backup", "shop_db").succeeded());
+  }
+
+  private void targetThatIsDownOrFullLosesNothing() throws Exception {
+    awaitRowsAbove(0);
+    List<String> before = backups("shop_db");
+    String container = container("shop_db");
+    weed.stop();
+    assertThat(report(swarmctl("volume", "backup", "shop_db").text())).contains("the backup failed: target offsite");
+    assertThat(container("shop_db")).as("no task is stopped in vain").isEqualTo(container);
+    startWeed();
+
+    in("shop_db", "head -c 60M /dev/urandom > /data/noise").orFail();
+    client("fallocate -l $(($(df -B1 --output=avail s3 | tail -1) - 15000000)) s3/filler").orFail();
+    assertThat(report(swarmctl("volume", "backup", "shop_db").text())).contains("the backup failed: target offsite");
+    awaitRowsAbove(0);
+    weed.stop();
+    client("rm s3/filler").orFail();
+    startWeed();
+    assertThat(backups("shop_db")).isEqualTo(before);
+    restic("check --no-lock --read-data").orFail();
+  }
+
+  private void newSwarmNeedsOnlyTheTarget(long rows) throws Exception {
+    assertThat(swarmctl("backup", "target", "rm", "-f", "offsite").orFail()).contains("offsite");
+    await().atMost(LONG).until(() -> swarmctl("volume", "ls", "--local").text().contains("the admins have no target offsite"));
+    machines.nodes().forEach(node -> assertThat(node.log()).content().doesNotContain("the-secret", keys.strip().split("WORD=")[1]));
+    weed.stop();
+    client("cp -a s3 saved").orFail();
+    machines.close();
+
+    startSwarm(1);
+    swarmctl("backup", "target", "add", "offsite", repository(), "--keys", keysFile()).orFail();
+    report(swarmctl("volume", "restore", "shop_db").orFail());
+    deploy(NEVER, "stop").orFail();
+    requireSoundDatabase(rows);
+  }
+
+  private void startSwarm(int managers) throws IOException {
+    engines = new Engines(_ -> List.of("dockerd"));
+    machines = MachineSwarm.start(managers, managers, engines);
+    Files.writeString(kept.resolve("s3.json"), """
+        {"identities": [{"name": "shop", "credentials": [{"accessKey": "the-key", "secretKey": "the-secret"}],
+          "actions": ["Admin", "Read", "Write", "List"]}]}""");
+    client("mkdir -p s3 saved && mount -t tmpfs -o size=400m tmpfs s3 && cp -a saved/. s3 && rm -r saved").orFail();
+    startWeed();
+  }
+
+  /** Some of its sockets are in /tmp, named after its ports. */
+  private void startWeed() {
+    weed = machines.client().daemon(kept.resolve("weed.log"), List.of("weed", "server", "-dir=" + kept.resolve("s3"),
+        "-ip=127.0.0.1", "-master.telemetry=false", "-master.port=19533", "-master.volumeSizeLimitMB=100", "-volume.port=18280",
+        "-volume.max=50", "-filer.port=18788", "-filer.localSocket=" + kept.resolve("filer.sock"), "-s3", "-s3.port=18533",
+        "-s3.ip.bind=" + machines.ipv4(machines.client()), "-s3.port.iceberg=0", "-s3.config=" + kept.resolve("s3.json"),
+        "-s3.localSocket=" + kept.resolve("s3.sock")));
+    await().atMost(Swarm.PATIENCE).until(() -> client("curl -s " + repository().substring("s3:".length())).succeeded());
+  }
+
+  private String repository() {
+    return "s3:http://" + machines.ipv4(machines.client()) + ":18533/backups";
+  }
+
+  private String keysFile() throws IOException {
+    return Files.writeString(kept.resolve("keys"), keys).toString();
+  }
+
+  private Output client(String line) {
+    return Output.of(machines.client().command(List.of("sh", "-c", "cd " + kept + " && " + line)), new byte[0], LONG);
+  }
+
+  private Output restic(String words) {
+    return client(keys.replace('\n', ' ') + "restic -q --no-cache -r " + repository() + " " + words);
+  }
+
+  private Output deploy(String when, String how) throws IOException {
+    Path file = Files.writeString(kept.resolve("compose.yaml"), FILE.replace("WHEN", when).replace("\"HOW\"", how));
+    return swarmctl("stack", "deploy", "--detach", "--resolve-image", "never", "-c", file.toString(), "shop");
+  }
+
+  private List<String> backups(String volume) {
+    return swarmctl("volume", "backups", "-q", volume).orFail().lines().toList();
+  }
+
+  private Output swarmctl(String... words) {
+    return swarmctl(machines.running(), words);
+  }
+
+  private static Output swarmctl(Swarmd manager, String... words) {
+    return Output.of(manager.machine().command(Stream.concat(Stream.of(Checkout.file("bin/swarmctl").toString(), "--socket",
+        manager.socket().toString()), Stream.of(words)).toList()), new byte[0], LONG);
+  }
+
+  private Swarmd nodeOf(String service) {
+    return await(service + " runs").atMost(LONG).until(() -> machines.nodes().stream()
+        .filter(node -> node.isAlive() && engines.of(node).container(service).isPresent()).findFirst(), Optional::isPresent)
+        .orElseThrow();
+  }
+
+  private String container(String service) {
+    return engines.of(nodeOf(service)).container(service).orElseThrow();
+  }
+
+  private Output in(String service, String line) {
+    Engine engine = engines.of(nodeOf(service));
+    return engine.docker("exec", engine.container(service).orElseThrow(), "bash", "-c", line);
+  }
+
+  private String sql(String query) {
+    return in("shop_db", "psql -Atc '" + query + "'").orFail().strip();
+  }
+
+  private long awaitRowsAbove(long rows) {
+    return await().atMost(LONG).ignoreExceptions()
+        .until(() -> Long.parseLong(sql("select count(*) from pgbench_history")), found -> found > rows);
+  }
+
+  private static String report(String text) {
+    System.out.println(LocalTime.now(ZoneOffset.UTC).withNano(0) + " " + text.strip());
+    return text;
+  }
+}
