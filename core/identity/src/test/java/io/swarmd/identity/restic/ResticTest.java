@@ -1,0 +1,48 @@
+package io.swarmd.identity.restic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.swarmd.api.v1.BackupSnapshot;
+import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.testtools.Needs;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Needs("restic")
+class ResticTest {
+
+  private static BackupTarget at(String repository) {
+    return BackupTarget.newBuilder().setName("offsite").setRepository(repository).setPassword("the-password")
+        .setAccessKeyId("the-key").setSecretAccessKey("the-secret").build();
+  }
+
+  @Test
+  void streamThatBreaksOffIsNoSnapshot(@TempDir Path folder) throws IOException {
+    Restic restic = new Restic(at(folder.toString()));
+    restic.run("init");
+    assertThatThrownBy(() -> restic.save("dump", into -> {
+      into.write(new byte[1 << 20]);
+      throw new IOException("it broke off");
+    })).hasMessage("it broke off");
+    restic.save("dump", into -> into.write('x'));
+
+    List<BackupSnapshot> snapshots = restic.snapshots();
+    assertThat(snapshots).hasSize(1);
+    assertThat(restic.run("dump", snapshots.getFirst().getId(), "dump")).isEqualTo("x");
+  }
+
+  @Test
+  void targetThatHangsIsGivenUp() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Restic restic = new Restic(at("s3:http://127.0.0.1:" + silent.getLocalPort() + "/bucket"), Duration.ofSeconds(1));
+      assertThatThrownBy(restic::openOrCreate).hasMessage("target offsite did not answer for 1 s");
+    }
+  }
+}

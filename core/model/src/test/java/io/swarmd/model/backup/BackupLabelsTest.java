@@ -1,0 +1,54 @@
+package io.swarmd.model.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.api.Mount;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.release.Need;
+import io.swarmd.model.release.Release;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class BackupLabelsTest {
+
+  private static ServiceSpec with(String label, String value) {
+    ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+    spec.getReplicatedBuilder().setReplicas(1);
+    spec.getTaskBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.Type.VOLUME).setSource("db")
+        .getVolumeOptionsBuilder().putLabels(BackupLabels.SCHEDULE, "@daily").putLabels(label, value);
+    return spec.build();
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      swarmd.backup      | nightly | swarmd.backup:
+      swarmd.backup.to   | s3:x/y  | swarmd.backup.to:
+      swarmd.backup.keep | 0       | swarmd.backup.keep:
+      swarmd.backup.keep | 7d,3d   | swarmd.backup.keep:
+      swarmd.backup.keep | ''      | swarmd.backup.keep:
+      swarmd.backup.how  | ' '     | swarmd.backup.how:
+      swarmd.home        | false   | swarmd.backup: only a named local volume with a home
+      """)
+  void wrongLabelIsNamed(String label, String value, String problem) {
+    assertThat(BackupLabels.validate(with(label, value)).orElseThrow()).startsWith("volume db: label " + problem);
+    assertThat(BackupLabels.of(with(label, value))).isEmpty();
+  }
+
+  @Test
+  void allOfTheLastDayStayUnlessANumberSaysHowMany() {
+    assertThat(BackupLabels.keep(BackupLabels.of(with(BackupLabels.HOW, "live")).get("db")))
+        .containsExactly("--keep-within=24h", "--keep-daily=7", "--keep-weekly=4");
+    assertThat(BackupLabels.keep(BackupLabels.of(with(BackupLabels.KEEP, " 3, 6m ")).get("db")))
+        .containsExactly("--keep-last=3", "--keep-monthly=6");
+  }
+
+  @Test
+  void onlyNewLabelsWaitForOlderManagers() {
+    ServiceSpec spec = with(BackupLabels.HOW, "live");
+    assertThat(Need.ofLabels(Service.getDefaultInstance(), spec).map(Need::release)).contains(Release.FOURTH);
+    assertThat(Need.ofLabels(Service.newBuilder().setSpec(spec).build(), spec)).isEmpty();
+    assertThat(Need.ofLabels(Service.getDefaultInstance(), ServiceSpec.getDefaultInstance())).isEmpty();
+  }
+}
