@@ -17,9 +17,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -42,15 +40,13 @@ final class Assignments {
     this.view = context.store().view();
   }
 
-  /** Opens a stream and sends all tasks of the node, once their secrets from secret drivers are available. */
+  /** Opens a stream and sends all tasks of the node, except new ones that wait for a secret driver. */
   void open(NodeRecord record, TaskStream stream, StreamHandle handle) {
-    whenSecretsReady(() -> tasksOf(record.nodeId()), () -> {
-      try {
-        begin(record, stream, handle);
-      } catch (Refusal refused) {
-        stream.end(refused);
-      }
-    });
+    try {
+      begin(record, stream, handle);
+    } catch (Refusal refused) {
+      stream.end(refused);
+    }
   }
 
   private void begin(NodeRecord record, TaskStream stream, StreamHandle handle) {
@@ -67,19 +63,6 @@ final class Assignments {
     });
     stream.setVolumes(NodeVolume.of(record.nodeId(), view), view);
     stream.open(tasksOf(record.nodeId()), view);
-  }
-
-  /**
-   * Runs the step when all secrets from drivers are available, including those of tasks that are added meanwhile. Usually that is
-   * at once.
-   */
-  private void whenSecretsReady(Supplier<Collection<Task>> tasks, Runnable step) {
-    CompletableFuture<Void> provided = secrets.fetch(tasks.get(), view);
-    if (provided.isDone()) {
-      step.run();
-    } else {
-      provided.thenRun(() -> whenSecretsReady(tasks, step));
-    }
   }
 
   /** Sets the state that later calls use. */
@@ -115,12 +98,14 @@ final class Assignments {
   /** Sends a task to its node. A task that waits for secrets is sent as it is when they have arrived. */
   private void send(Task task) {
     secrets.forget(task);
-    if (!isWatched(task.getNodeId())) {
-      return;
+    if (isWatched(task.getNodeId())) {
+      view.get(Table.TASK, task.getId()).filter(this::isAdmitted)
+          .ifPresent(now -> toStreams(now.getNodeId(), stream -> stream.put(now, view)));
     }
-    whenSecretsReady(() -> view.get(Table.TASK, task.getId()).stream().toList(),
-        () -> view.get(Table.TASK, task.getId())
-            .ifPresent(now -> toStreams(now.getNodeId(), stream -> stream.put(now, view))));
+  }
+
+  private boolean isAdmitted(Task task) {
+    return secrets.admits(task, view, () -> view.get(Table.TASK, task.getId()).ifPresent(this::send));
   }
 
   private boolean isWatched(String nodeId) {
@@ -132,19 +117,17 @@ final class Assignments {
     view = now;
     for (NodeRecord record : registry.all()) {
       if (!record.taskStreams().isEmpty()) {
-        whenSecretsReady(() -> tasksOf(record.nodeId()), () -> {
-          Collection<Task> tasks = tasksOf(record.nodeId());
-          toStreams(record.nodeId(), stream -> {
-            stream.replace(tasks, view);
-            stream.setVolumes(NodeVolume.of(record.nodeId(), view), view);
-          });
+        Collection<Task> tasks = tasksOf(record.nodeId());
+        toStreams(record.nodeId(), stream -> {
+          stream.replace(tasks, view);
+          stream.setVolumes(NodeVolume.of(record.nodeId(), view), view);
         });
       }
     }
   }
 
   private Collection<Task> tasksOf(String nodeId) {
-    return view.find(Index.TASK_BY_NODE, nodeId);
+    return view.find(Index.TASK_BY_NODE, nodeId).stream().filter(this::isAdmitted).toList();
   }
 
   private void toStreams(String nodeId, Consumer<TaskStream> what) {

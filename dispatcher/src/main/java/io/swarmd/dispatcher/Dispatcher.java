@@ -11,7 +11,6 @@ import io.swarmd.api.TasksMessage;
 import io.swarmd.api.UpdateTaskStatusRequest;
 import io.swarmd.api.UpdateTaskStatusRequest.TaskStatusUpdate;
 import io.swarmd.api.UpdateVolumeStatusRequest;
-import io.swarmd.api.UpdateVolumeStatusRequest.VolumeStatusUpdate;
 import io.swarmd.dispatcher.assignment.AssignmentStream;
 import io.swarmd.dispatcher.assignment.TaskListStream;
 import io.swarmd.dispatcher.assignment.TaskStream;
@@ -31,6 +30,7 @@ import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Metrics;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Subscription;
@@ -108,7 +108,7 @@ public final class Dispatcher implements AutoCloseable {
     this.downNodes = new DownNodes(context, orphanWrites);
     this.presence = new Presence(context, registry, sessionUpdates, downNodes, nodeWrites);
     this.registration = new Registration(context, registry, presence, sessionUpdates, downNodes, nodeWrites);
-    this.driverSecrets = new DriverSecrets(secrets, loop, this::reportMissingSecret);
+    this.driverSecrets = DriverSecrets.reporting(secrets, loop, this::reportMissingSecret);
     this.assignments = new Assignments(context, registry, driverSecrets);
     this.watch = new ClusterWatch(context, registry, presence, sessionUpdates, downNodes, assignments);
   }
@@ -190,8 +190,11 @@ public final class Dispatcher implements AutoCloseable {
    * Shows in the task's status why a secret is missing, until its node reports a status. The node then finds the secret missing
    * when it starts the task.
    */
-  private void reportMissingSecret(Task task, String reason) {
-    reportWrites.submit(task.getId(), task.getStatus().toBuilder().setErr(reason).build());
+  private void reportMissingSecret(Task reported) {
+    String taskId = reported.getId();
+    if (store.view().get(Table.TASK, taskId).filter(task -> task.getStatus().getState() == TaskState.ASSIGNED).isPresent()) {
+      reportWrites.submit(taskId, reported.getStatus().toBuilder().setTimestamp(WireTime.timestamp(environment.now())).build());
+    }
   }
 
   /**
@@ -209,6 +212,7 @@ public final class Dispatcher implements AutoCloseable {
     onMembersChange.set(() -> {});
     subscription.ifPresent(Subscription::close);
     nodeWrites.close();
+    driverSecrets.close();
     reportWrites.close();
     orphanWrites.close();
     volumeWrites.close();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.swarmd.api.AssignmentChange;
-import io.swarmd.api.AssignmentChange.AssignmentAction;
 import io.swarmd.api.AssignmentsMessage;
 import io.swarmd.api.Driver;
 import io.swarmd.api.NodeStatus;
@@ -108,60 +107,55 @@ class DriverSecretsTest {
   }
 
   @Test
-  void aSecretForAllIsSentOnceAndGoesWithItsLastUser() {
+  void aNewTaskGetsTheNewValueAlsoIfTheOldMayBeReused() {
     RecordingOutlet<AssignmentsMessage> outlet = opened();
-    fixture.commit(user("t1", TaskState.ASSIGNED), user("t2", TaskState.ASSIGNED));
-    answer(0, value("same", false));
-    answer(1, value("same", false));
-    assertThat(contents(changes(outlet))).containsExactly(
-        "UPDATE secret vaulted", "UPDATE secret plain", "UPDATE task t1", "UPDATE task t2");
-    fixture.store.delete(Table.TASK, "t1");
-    fixture.store.delete(Table.TASK, "t2");
-    assertThat(contents(changes(outlet))).contains("REMOVE secret vaulted");
+    fixture.commit(user("t1", TaskState.ASSIGNED));
+    answer(0, value("old", false));
+    changes(outlet);
+    fixture.commit(user("t2", TaskState.ASSIGNED));
+    answer(1, value("new", false));
+    List<AssignmentChange> sent = changes(outlet);
+    assertThat(contents(sent)).containsExactly("UPDATE secret vaulted.t2", "UPDATE task t2");
+    assertThat(sent.getFirst().getAssignment().getSecret().getSpec().getData().toStringUtf8()).isEqualTo("new");
   }
 
   @Test
   @Tag("dispatch-36")
-  void whatADriverCannotGiveIsLeftOutAndTheTaskIsTold() {
+  void aDriverThatFailsRejectsItsTaskAlone() {
     RecordingOutlet<AssignmentsMessage> outlet = opened();
-    fixture.commit(user("t1", TaskState.ASSIGNED));
+    fixture.commit(user("t1", TaskState.ASSIGNED), Samples.task("t2", "n1", TaskState.ASSIGNED));
+    assertThat(contents(changes(outlet))).containsExactly("UPDATE task t2");
     questions.getFirst().answer().completeExceptionally(new IllegalStateException("the vault is sealed"));
-    assertThat(contents(changes(outlet))).startsWith("UPDATE secret plain", "UPDATE task t1")
-        .doesNotContain("UPDATE secret vaulted");
-    assertThat(fixture.task("t1").getStatus().getErr()).isEqualTo("secret vaulted is left out: the vault is sealed");
-    assertThat(fixture.task("t1").getStatus().getState()).isEqualTo(TaskState.ASSIGNED);
+    assertThat(contents(changes(outlet))).containsExactly("UPDATE task t1");
+    assertThat(fixture.task("t1").getStatus().getErr()).isEqualTo("secret vaulted is missing: the vault is sealed");
+    assertThat(fixture.task("t1").getStatus().getState()).isEqualTo(TaskState.REJECTED);
     assertThat(questions).hasSize(1);
   }
 
   @Test
-  void aDriverThatDoesNotAnswerIsGivenUp() {
+  void aDriverThatDoesNotAnswerIsShownAndThenGivenUp() {
     RecordingOutlet<AssignmentsMessage> outlet = opened();
     fixture.commit(user("t1", TaskState.ASSIGNED));
-    fixture.environment.runFor(Duration.ofSeconds(9));
-    assertThat(contents(changes(outlet))).isEmpty();
-    fixture.environment.runFor(Duration.ofSeconds(1));
-    assertThat(contents(changes(outlet))).contains("UPDATE task t1");
+    fixture.environment.runFor(Duration.ofSeconds(29));
+    assertThat(changes(outlet)).isEmpty();
+    assertThat(fixture.task("t1").getStatus().getErr()).isEqualTo("waits for secret vaulted from secret driver \"vault\"");
+    fixture.environment.runFor(Duration.ofSeconds(2));
     assertThat(fixture.task("t1").getStatus().getErr())
-        .isEqualTo("secret vaulted is left out: secret driver \"vault\" has not answered within 10 s");
-    answer(0, value("late", false));
-    assertThat(contents(changes(outlet))).isEmpty();
+        .isEqualTo("secret vaulted is missing: secret driver \"vault\" has not answered within 30 s");
+    assertThat(questions.getFirst().answer()).as("the call is ended").isDone();
   }
 
   @Test
-  void aStreamOpensWithAllTasksOnceTheirSecretsAreThere() {
-    fixture.commit(user("t1", TaskState.RUNNING), Samples.task("t2", "n1", TaskState.RUNNING));
+  void aStreamOpensAtOnceAndValuesFollow() {
+    fixture.commit(user("runs", TaskState.RUNNING), user("ready", TaskState.PREPARING), user("new", TaskState.ASSIGNED));
     RecordingOutlet<AssignmentsMessage> outlet = fixture.assignments("n1", session);
-    assertThat(outlet.messages()).isEmpty();
-    fixture.commit(user("t3", TaskState.ASSIGNED));
+    assertThat(contents(changes(outlet)))
+        .containsExactlyInAnyOrder("UPDATE secret plain", "UPDATE task runs", "UPDATE task ready");
+    assertThat(questions).extracting(question -> question.task().getId()).containsExactlyInAnyOrder("ready", "new");
     answer(0, value("v", true));
-    assertThat(outlet.messages()).isEmpty();
     answer(1, value("w", true));
-    AssignmentsMessage complete = outlet.take().getFirst();
-    assertThat(complete.getType()).isEqualTo(AssignmentsMessage.Type.COMPLETE);
-    assertThat(contents(complete.getChangesList())).containsExactlyInAnyOrder("UPDATE secret vaulted.t1",
-        "UPDATE secret vaulted.t3", "UPDATE secret plain", "UPDATE task t1", "UPDATE task t2", "UPDATE task t3");
-    assertThat(complete.getChangesList()).allMatch(change -> change.getAction() == AssignmentAction.UPDATE);
-
+    assertThat(contents(changes(outlet)))
+        .containsExactlyInAnyOrder("UPDATE secret vaulted.ready", "UPDATE secret vaulted.new", "UPDATE task new");
     fixture.assignments("n1", session);
     assertThat(questions).hasSize(2);
   }
@@ -184,6 +178,6 @@ class DriverSecretsTest {
     plain.environment.runFor(QUIET);
     assertThat(outlet.messages()).isNotEmpty();
     assertThat(plain.task("t1").getStatus().getErr())
-        .isEqualTo("secret vaulted is left out: there is no secret driver \"vault\" on this manager");
+        .isEqualTo("secret vaulted is missing: there is no secret driver \"vault\" on this manager");
   }
 }

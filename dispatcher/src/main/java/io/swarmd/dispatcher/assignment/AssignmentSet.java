@@ -12,7 +12,6 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeAssignment;
 import io.swarmd.api.VolumePublishStatus.State;
-import io.swarmd.dispatcher.secret.ProvidedSecret;
 import io.swarmd.dispatcher.secret.ProvidedSecrets;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.sticky.SlotVolumes;
@@ -195,8 +194,14 @@ final class AssignmentSet {
 
     /** Adds the dependencies of a user. Returns those that no other uses. */
     List<Dependency> acquire(String user, Set<Dependency> needed) {
-      if (needed.isEmpty() || uses.putIfAbsent(user, needed) != null) {
-        return List.of();
+      // The value from a driver may come after its task, when the leader has changed.
+      Set<Dependency> before = needed.isEmpty() ? null : uses.putIfAbsent(user, needed);
+      if (before != null) {
+        return needed.stream().filter(dependency -> dependency instanceof Dependency.OwnSecretUse && before.add(dependency))
+            .map(own -> {
+              users.put(own, new HashSet<>(Set.of(user)));
+              return own;
+            }).toList();
       }
       List<Dependency> fresh = new ArrayList<>();
       for (Dependency dependency : needed) {
@@ -243,8 +248,7 @@ final class AssignmentSet {
       @Override
       public Optional<Assignment> resolve(StoreView view, String taskId, ProvidedSecrets provided) {
         return view.get(Table.SECRET, id)
-            .flatMap(secret -> secret.getSpec().hasDriver()
-                ? provided.of(taskId, id).map(value -> value.as(secret, id)) : Optional.of(secret))
+            .filter(secret -> !secret.getSpec().hasDriver())
             .map(secret -> Assignment.newBuilder().setSecret(secret).build());
       }
 
@@ -311,8 +315,8 @@ final class AssignmentSet {
     }
 
     private static Dependency secret(String id, Task task, ProvidedSecrets provided) {
-      boolean own = provided.of(task.getId(), id).filter(ProvidedSecret::forOneTask).isPresent();
-      return own ? new OwnSecretUse(id, task.getId()) : new SecretUse(id);
+      // Also a value that may be reused: a new task must not get the old one, or that of another service.
+      return provided.of(task.getId(), id).isPresent() ? new OwnSecretUse(id, task.getId()) : new SecretUse(id);
     }
   }
 }

@@ -3,6 +3,7 @@ package io.swarmd.dispatcher.secret;
 import io.swarmd.api.Secret;
 import io.swarmd.api.SecretReference;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.loop.Timer;
@@ -11,6 +12,7 @@ import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -18,63 +20,85 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets the secrets of tasks from secret drivers, once for each task and before the task is sent to its node. The values are kept
- * in memory while the task may need them. If a driver fails or takes longer than {@link #LIMIT}, the task is sent without the
- * secret, and its status shows the reason. Runs on the dispatcher's loop.
+ * Gets the secrets of tasks from secret drivers, once for each task that has not started yet. The values are kept in memory while
+ * the task may need them. A new task is held back from its node until they are there, and is rejected if a driver fails or takes
+ * longer than {@link #LIMIT}. No other task waits. Runs on the dispatcher's loop.
  */
 public final class DriverSecrets implements ProvidedSecrets {
 
   /** How long a task waits for its secrets. */
-  static final Duration LIMIT = Duration.ofSeconds(10);
+  static final Duration LIMIT = Duration.ofSeconds(30);
+  /** After this time a task shows what it waits for. */
+  static final Duration SLOW = Duration.ofSeconds(2);
 
   private static final Logger log = LoggerFactory.getLogger(DriverSecrets.class);
 
   private final SecretProvider provider;
   private final EventLoop loop;
-  private final BiConsumer<Task, String> leftOut;
+  private final Consumer<Task> report;
   private final Map<String, Fetch> fetches = new HashMap<>();
 
-  /** The secrets of one task that have arrived, and whether others are still expected. */
-  private static final class Fetch {
-    private final Map<String, ProvidedSecret> provided = new HashMap<>();
-    private final CompletableFuture<Void> settled = new CompletableFuture<>();
-    private int outstanding;
-  }
+  /** The secrets of one task that have arrived, of those that it needs. */
+  private record Fetch(int wanted, Map<String, ProvidedSecret> provided, List<Runnable> cancellations,
+      List<CompletableFuture<?>> handled) {}
 
   /** @param leftOut receives a task and the reason why one of its secrets is missing */
   public DriverSecrets(SecretProvider provider, EventLoop loop, BiConsumer<Task, String> leftOut) {
+    this(provider, loop, task -> {
+      if (task.getStatus().getState() == TaskState.REJECTED) {
+        leftOut.accept(task, task.getStatus().getErr());
+      }
+    });
+  }
+
+  private DriverSecrets(SecretProvider provider, EventLoop loop, Consumer<Task> report) {
     this.provider = provider;
     this.loop = loop;
-    this.leftOut = leftOut;
+    this.report = report;
+  }
+
+  /** @param report receives a task with a new status, which counts only while no node has the task */
+  public static DriverSecrets reporting(SecretProvider provider, EventLoop loop, Consumer<Task> report) {
+    return new DriverSecrets(provider, loop, report);
   }
 
   /** Gets all secrets that the tasks need from drivers. Completes on the loop when each has arrived or failed. */
   public CompletableFuture<Void> fetch(Collection<Task> tasks, StoreView view) {
-    List<CompletableFuture<Void>> unsettled = tasks.stream()
-        .map(task -> fetch(task, view))
-        .filter(settled -> !settled.isDone())
-        .toList();
-    return CompletableFuture.allOf(unsettled.toArray(CompletableFuture[]::new));
+    tasks.forEach(task -> admits(task, view, () -> { }));
+    return CompletableFuture.allOf(tasks.stream().flatMap(task -> Stream.ofNullable(fetches.get(task.getId())))
+        .flatMap(fetch -> fetch.handled.stream()).toArray(CompletableFuture[]::new));
   }
 
-  private CompletableFuture<Void> fetch(Task task, StoreView view) {
-    Fetch begun = fetches.get(task.getId());
-    if (begun != null) {
-      return begun.settled;
+  /**
+   * Whether the task may be sent to its node now. Asks drivers for what it lacks. A task that the node has is never held back, as
+   * the node would take it for removed.
+   *
+   * @param arrived runs on the loop when all that this call has asked for is there
+   */
+  public boolean admits(Task task, StoreView view, Runnable arrived) {
+    if (task.getSpec().getContainer().getSecretsCount() == 0 || !TaskStates.onAgent(task) || !TaskStates.wanted(task)
+        || task.getStatus().getState() == TaskState.RUNNING) {
+      return true;
     }
-    List<Secret> wanted = TaskStates.onAgent(task) ? driven(task, view) : List.of();
-    if (wanted.isEmpty()) {
-      return CompletableFuture.completedFuture(null);
+    Fetch fetch = fetches.get(task.getId());
+    if (fetch == null) {
+      List<Secret> wanted = driven(task, view);
+      if (wanted.isEmpty()) {
+        return true;
+      }
+      fetch = new Fetch(wanted.size(), new HashMap<>(), new ArrayList<>(), new ArrayList<>());
+      fetches.put(task.getId(), fetch);
+      for (Secret secret : wanted) {
+        ask(fetch, secret, task, arrived);
+      }
     }
-    Fetch fetch = new Fetch();
-    fetches.put(task.getId(), fetch);
-    fetch.outstanding = wanted.size();
-    wanted.forEach(secret -> ask(fetch, secret, task));
-    return fetch.settled;
+    return fetch.provided.size() == fetch.wanted || task.getStatus().getState() != TaskState.ASSIGNED;
   }
 
   private static List<Secret> driven(Task task, StoreView view) {
@@ -85,39 +109,40 @@ public final class DriverSecrets implements ProvidedSecrets {
         .toList();
   }
 
-  private void ask(Fetch fetch, Secret secret, Task task) {
-    CompletableFuture<ProvidedSecret> answer = new CompletableFuture<>();
-    Timer limit = loop.schedule(LIMIT, () -> answer.completeExceptionally(new IllegalStateException(
-        "secret driver \"" + secret.getSpec().getDriver().getName() + "\" has not answered within "
-            + LIMIT.toSeconds() + " s")));
-    answer.whenComplete((provided, failure) -> {
+  private void ask(Fetch fetch, Secret secret, Task task, Runnable arrived) {
+    String name = "secret " + secret.getSpec().getAnnotations().getName();
+    String driver = "secret driver \"" + secret.getSpec().getDriver().getName() + "\"";
+    CompletableFuture<ProvidedSecret> answer = call(secret, task);
+    Timer slow = loop.schedule(SLOW, () ->
+        report(task, task.getStatus().getState(), "waits for " + name + " from " + driver));
+    Timer limit = loop.schedule(LIMIT, () -> answer.completeExceptionally(
+        new IllegalStateException(driver + " has not answered within " + LIMIT.toSeconds() + " s")));
+    fetch.cancellations.add(() -> answer.cancel(false));
+    fetch.handled.add(answer.whenCompleteAsync((provided, failure) -> {
+      slow.cancel();
       limit.cancel();
-      settle(fetch, secret, task, Optional.ofNullable(provided), Optional.ofNullable(failure));
-    });
-    try {
-      provider.fetch(secret, task).whenCompleteAsync((provided, failure) -> {
-        if (failure == null) {
-          answer.complete(provided);
-        } else {
-          answer.completeExceptionally(failure);
+      if (failure == null) {
+        fetch.provided.put(secret.getId(), provided);
+        if (fetch.provided.size() == fetch.wanted) {
+          arrived.run();
         }
-      }, loop);
-    } catch (RuntimeException broken) {
-      answer.completeExceptionally(broken);
-    }
+      } else if (!answer.isCancelled()) {
+        String reason = name + " is missing: " + FailureCause.of(failure).getMessage();
+        log.warn("task {}: {}", TaskName.of(task), reason);
+        report(task, TaskState.REJECTED, reason);
+      }
+    }, loop).exceptionally(_ -> null));
   }
 
-  private void settle(
-      Fetch fetch, Secret secret, Task task, Optional<ProvidedSecret> provided, Optional<Throwable> failure) {
-    provided.ifPresent(value -> fetch.provided.put(secret.getId(), value));
-    failure.ifPresent(why -> {
-      String reason = "secret " + secret.getSpec().getAnnotations().getName() + " is left out: "
-          + FailureCause.of(why).getMessage();
-      log.warn("task {}: {}", TaskName.of(task), reason);
-      leftOut.accept(task, reason);
-    });
-    if (--fetch.outstanding == 0) {
-      fetch.settled.complete(null);
+  private void report(Task task, TaskState state, String error) {
+    report.accept(task.toBuilder().setStatus(task.getStatus().toBuilder().setState(state).setErr(error)).build());
+  }
+
+  private CompletableFuture<ProvidedSecret> call(Secret secret, Task task) {
+    try {
+      return provider.fetch(secret, task);
+    } catch (RuntimeException broken) {
+      return CompletableFuture.failedFuture(broken);
     }
   }
 
@@ -130,7 +155,15 @@ public final class DriverSecrets implements ProvidedSecrets {
 
   /** Forgets the secrets of a removed task. */
   public void forget(String taskId) {
-    fetches.remove(taskId);
+    Fetch fetch = fetches.remove(taskId);
+    if (fetch != null) {
+      fetch.cancellations.forEach(Runnable::run);
+    }
+  }
+
+  /** Ends all calls to drivers, as this manager no longer leads. */
+  public void close() {
+    List.copyOf(fetches.keySet()).forEach(this::forget);
   }
 
   @Override

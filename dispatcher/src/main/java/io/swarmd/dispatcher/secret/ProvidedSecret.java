@@ -6,7 +6,7 @@ import io.swarmd.api.Secret;
 /**
  * The value that a driver returned.
  *
- * @param forOneTask whether the value is for this task only
+ * @param forOneTask what the driver said; no value is given to a second task either way
  */
 public record ProvidedSecret(ByteString value, boolean forOneTask) {
 
@@ -21,11 +21,11 @@ public record ProvidedSecret(ByteString value, boolean forOneTask) {
     }
   }
 
-  /** The secret with this value and the given id. */
+  /** The secret with this value, under the id that it has for one task. */
   public Secret as(Secret stored, String id) {
     return stored.toBuilder()
         .setId(id)
-        .setInternal(forOneTask || stored.getInternal())
+        .setInternal(true)
         .setSpec(stored.getSpec().toBuilder().setData(value))
         .build();
   }

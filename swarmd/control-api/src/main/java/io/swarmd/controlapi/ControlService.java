@@ -133,6 +133,7 @@ public final class ControlService extends ControlGrpc.ControlImplBase {
   private final NetworkRemoval networkRemoval = new NetworkRemoval();
   private final Clusters clusters;
   private final Secrets secrets;
+  private final Function<String, CompletableFuture<Boolean>> secretDrivers;
   private final Configs configs;
   private final Extensions extensions;
   private final Resources resources;
@@ -155,6 +156,14 @@ public final class ControlService extends ControlGrpc.ControlImplBase {
    */
   public ControlService(Environment environment, Store store, ManagerGroup managers, Executor workers,
       ExternalAuthorities externals, Function<Service, CompletableFuture<List<String>>> clusterAdvice) {
+    this(environment, store, managers, workers, externals, clusterAdvice, _ -> CompletableFuture.completedFuture(false));
+  }
+
+  /** @param secretDrivers answers whether this manager has the driver with a name */
+  public ControlService(Environment environment, Store store, ManagerGroup managers, Executor workers,
+      ExternalAuthorities externals, Function<Service, CompletableFuture<List<String>>> clusterAdvice,
+      Function<String, CompletableFuture<Boolean>> secretDrivers) {
+    this.secretDrivers = secretDrivers;
     this.warnings = new ServiceWarnings(clusterAdvice);
     this.calls = new Calls(environment, store, managers, workers);
     this.nodes = new Nodes(managers);
@@ -285,7 +294,7 @@ public final class ControlService extends ControlGrpc.ControlImplBase {
 
   @Override
   public void createSecret(CreateSecretRequest request, StreamObserver<CreateSecretResponse> observer) {
-    calls.write(observer, () -> secrets.create(request));
+    calls.writeAsync(observer, () -> secrets.create(request, secretDrivers));
   }
 
   @Override

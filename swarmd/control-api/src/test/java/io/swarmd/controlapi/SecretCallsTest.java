@@ -143,7 +143,7 @@ class SecretCallsTest {
   }
 
   @Test
-  void secretDriversAreRefused() {
+  void driversThatTheManagerLacksAreRefused() {
     SecretSpec.Builder nameless = spec("driven");
     nameless.getDriverBuilder();
     refused(Code.INVALID_ARGUMENT, "secret driver must have a name", nameless);

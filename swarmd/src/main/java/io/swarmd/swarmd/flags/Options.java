@@ -95,6 +95,11 @@ public final class Options {
           + "/run/swarmd-csi)")
   public Path csiDirectory;
 
+  @Option(names = "--secret-driver-dir", paramLabel = "DIR",
+      description = "Where secret drivers listen that are no plug-ins of the Engine, each at NAME.sock or NAME/NAME.sock "
+          + "(default /run/swarmd-secret-drivers)")
+  public Path secretDriverDirectory = Path.of("/run/swarmd-secret-drivers");
+
   @Option(names = "--live-restore",
       description = "Leave tasks running when the daemon is stopped, for the next start to take up")
   public boolean liveRestore;

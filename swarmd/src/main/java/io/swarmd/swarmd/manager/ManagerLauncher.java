@@ -25,6 +25,7 @@ import io.swarmd.swarmd.flags.KnownAddress;
 import io.swarmd.swarmd.flags.ListenAddress;
 import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.metrics.SwarmCollector.ManagerState;
+import io.swarmd.swarmd.secret.SecretDrivers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -62,7 +63,8 @@ public record ManagerLauncher(Environment environment, Metrics metrics, Options 
     Manager manager = Manager.start(environment, metrics, new ManagerSettings(directory, identity, start.keys(),
         remote, advertised, Path.of(options.listenControlApi), start.logStart(), cluster,
         options.availability(), options.allocation.settings(), Duration.ofDays(options.recovery.lateRenewal), onLocked, failed,
-        options.audit.syslog(options.hostname.isEmpty() ? MachineDescription.hostname() : options.hostname)));
+        options.audit.syslog(options.hostname.isEmpty() ? MachineDescription.hostname() : options.hostname),
+        new SecretDrivers(options.secretDriverDirectory, options::engineAddress)));
     alone.set(false);
     AdvertisedAddress address = AdvertisedAddress.keep(environment, identity, manager.group(), advertised.toString());
     return new Launched(manager, start.joinGroup(manager.group(), advertised.toString(), environment), address);

@@ -24,6 +24,7 @@ import io.swarmd.controlapi.problem.ProblemsService;
 import io.swarmd.controlapi.route.RoutesService;
 import io.swarmd.controlapi.watch.WatchService;
 import io.swarmd.dispatcher.Dispatcher;
+import io.swarmd.dispatcher.DispatcherSettings;
 import io.swarmd.dispatcher.logs.LogBroker;
 import io.swarmd.dispatcher.logs.LogBrokerService;
 import io.swarmd.dispatcher.logs.LogLimits;
@@ -31,6 +32,7 @@ import io.swarmd.dispatcher.logs.LogsService;
 import io.swarmd.dispatcher.network.NetworkFeed;
 import io.swarmd.dispatcher.network.NetworkLimits;
 import io.swarmd.dispatcher.network.NetworksService;
+import io.swarmd.dispatcher.secret.SecretProvider;
 import io.swarmd.dispatcher.service.CurrentDispatcher;
 import io.swarmd.dispatcher.service.DispatcherService;
 import io.swarmd.dispatcher.usage.UsageServices;
@@ -85,7 +87,8 @@ final class ManagerParts implements AutoCloseable {
    * @param allocation what networks and published ports keep off while it leads
    * @param lateRenewal how long after the end of its certificate a worker is let in again
    */
-  record Self(NodeIdentity identity, HostAndPort advertised, AllocatorSettings allocation, Duration lateRenewal) {}
+  record Self(NodeIdentity identity, HostAndPort advertised, AllocatorSettings allocation, Duration lateRenewal,
+      SecretProvider secretDrivers) {}
 
   private final Environment environment;
   private final Environment lasting;
@@ -142,7 +145,7 @@ final class ManagerParts implements AutoCloseable {
   List<BindableService> services() {
     WaitingService waiting = new WaitingService(store, workers);
     return List.of(
-        new ControlService(lasting, store, group, workers, externals, waiting::adviseOn),
+        new ControlService(lasting, store, group, workers, externals, waiting::adviseOn, self.secretDrivers()::has),
         new AccessService(lasting, store, group, workers),
         new RoutesService(lasting, store, group, workers, usage.doors()::addTo),
         new BackupTargetsService(lasting, store, group, workers),
@@ -219,7 +222,8 @@ final class ManagerParts implements AutoCloseable {
 
   private AutoCloseable startDispatcher(long term) {
     String nodeId = self.identity().current().nodeId();
-    Dispatcher started = new Dispatcher(environment, store, group, term, nodeId, metrics);
+    Dispatcher started = new Dispatcher(environment, store, group, term, nodeId, metrics, DispatcherSettings.standard(),
+        self.secretDrivers());
     started.start();
     dispatcher.begin(started);
     return () -> {

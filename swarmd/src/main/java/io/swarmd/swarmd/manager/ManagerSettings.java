@@ -3,6 +3,7 @@ package io.swarmd.swarmd.manager;
 import io.swarmd.allocator.AllocatorSettings;
 import io.swarmd.api.NodeSpec;
 import io.swarmd.ca.bootstrap.ClusterSettings;
+import io.swarmd.dispatcher.secret.SecretProvider;
 import io.swarmd.identity.file.StateDirectory;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.HostAndPort;
@@ -30,9 +31,18 @@ import java.util.function.Consumer;
 public record ManagerSettings(StateDirectory directory, NodeIdentity identity, LiveKeyRing keys, HostAndPort remote,
     HostAndPort advertised, Path controlSocket, RaftSettings.Start start, ClusterSettings cluster,
     NodeSpec.Availability availability, AllocatorSettings allocation, Duration lateRenewal, Runnable onLocked,
-    Consumer<Throwable> failed, Optional<SyslogAddress> syslog) {
+    Consumer<Throwable> failed, Optional<SyslogAddress> syslog, SecretProvider secretDrivers) {
 
-  /** Without syslog. */
+  /** Without secret drivers. */
+  public ManagerSettings(StateDirectory directory, NodeIdentity identity, LiveKeyRing keys, HostAndPort remote,
+      HostAndPort advertised, Path controlSocket, RaftSettings.Start start, ClusterSettings cluster,
+      NodeSpec.Availability availability, AllocatorSettings allocation, Duration lateRenewal, Runnable onLocked,
+      Consumer<Throwable> failed, Optional<SyslogAddress> syslog) {
+    this(directory, identity, keys, remote, advertised, controlSocket, start, cluster, availability, allocation, lateRenewal,
+        onLocked, failed, syslog, SecretProvider.NONE);
+  }
+
+  /** Without syslog and secret drivers. */
   public ManagerSettings(StateDirectory directory, NodeIdentity identity, LiveKeyRing keys, HostAndPort remote,
       HostAndPort advertised, Path controlSocket, RaftSettings.Start start, ClusterSettings cluster,
       NodeSpec.Availability availability, AllocatorSettings allocation, Duration lateRenewal, Runnable onLocked,
@@ -42,6 +52,6 @@ public record ManagerSettings(StateDirectory directory, NodeIdentity identity, L
   }
 
   ManagerParts.Self self() {
-    return new ManagerParts.Self(identity, advertised, allocation, lateRenewal);
+    return new ManagerParts.Self(identity, advertised, allocation, lateRenewal, secretDrivers);
   }
 }

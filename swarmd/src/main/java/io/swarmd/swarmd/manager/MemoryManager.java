@@ -11,6 +11,7 @@ import io.swarmd.controlapi.forward.LeaderChannels;
 import io.swarmd.controlapi.forward.LeaderProxy;
 import io.swarmd.controlapi.forward.Port;
 import io.swarmd.controlapi.health.HealthService;
+import io.swarmd.dispatcher.secret.SecretProvider;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.loop.Environment;
@@ -77,7 +78,7 @@ public final class MemoryManager implements AutoCloseable {
       store = undo.keep(LocalStore.start(environment, log, Metrics.NONE));
       parts = undo.keep(new ManagerParts(environment, loops, Metrics.NONE, store, place.group(), store::readBarrier,
           new ManagerParts.Self(identity, new HostAndPort("127.0.0.1", 0), AllocatorSettings.DEFAULTS,
-              NodeCertificateService.LATE_RENEWAL)));
+              NodeCertificateService.LATE_RENEWAL, SecretProvider.NONE)));
       List<Leadership.Part> leading = new ArrayList<>(
           parts.leaderParts(DriverControllers.NONE, TaskCommands.NONE, ImagesOnNodes.NONE,
               BackupKeepers.NONE, BackupNodes.NONE));

@@ -6,18 +6,20 @@ import com.github.dockerjava.api.model.EventType;
 import io.swarmd.agent.docker.engine.AnswerStream;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineRefusal;
+import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.csi.DriverEndpoint;
 import io.swarmd.csi.DriverEndpoint.SharedFolder;
 import io.swarmd.csi.DriverSource;
+import io.swarmd.model.volume.DriverName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +39,20 @@ public final class EnginePlugins implements DriverSource {
   public EnginePlugins(String address) {
     engine = new Engine(address);
     search = Thread.ofVirtual().name("engine-plugins").unstarted(this::search);
+  }
+
+  /** The socket of the plug-in with this name, if the Engine is on this machine and runs it as a secret driver. Blocks. */
+  public static Optional<Path> secretDriver(String address, String name) {
+    if (!address.startsWith("unix:")) {
+      return Optional.empty();
+    }
+    try (Engine engine = new Engine(address)) {
+      return engine.json("/plugins").valueStream()
+          .filter(plugin -> DriverName.isSame(plugin.path("Name").asText(), name) && Plugins.runsAs(Plugins.SECRETS, plugin))
+          .findFirst().map(Plugins::socket);
+    } catch (EngineRefusal | TemporaryFailure without) {
+      return Optional.empty();
+    }
   }
 
   @Override
@@ -109,6 +125,7 @@ public final class EnginePlugins implements DriverSource {
     /** Where every Engine has the sockets of its plug-ins, whatever its own files are. */
     private static final Path SOCKETS = Path.of("/run/docker/plugins");
     private static final Pattern DRIVER = Pattern.compile("docker\\.csi(node|controller)/1\\..*");
+    private static final Pattern SECRETS = Pattern.compile("docker\\.secretprovider/1\\..*");
     private static final Path STAGING = Path.of("/data/staged");
 
     private Plugins() {}
@@ -117,16 +134,20 @@ public final class EnginePlugins implements DriverSource {
     static List<DriverEndpoint> drivers(JsonNode plugins, Path root) {
       List<DriverEndpoint> drivers = new ArrayList<>();
       for (JsonNode plugin : plugins) {
-        if (plugin.path("Enabled").asBoolean() && isDriver(plugin)) {
+        if (runsAs(DRIVER, plugin)) {
           drivers.add(place(plugin, root.resolve("plugins").resolve(plugin.path("Id").asText())));
         }
       }
       return drivers;
     }
 
-    private static boolean isDriver(JsonNode plugin) {
-      return StreamSupport.stream(plugin.path("Config").path("Interface").path("Types").spliterator(), false)
-          .anyMatch(type -> DRIVER.matcher(type.asText()).matches());
+    private static boolean runsAs(Pattern kind, JsonNode plugin) {
+      return plugin.path("Enabled").asBoolean()
+          && plugin.at("/Config/Interface/Types").valueStream().anyMatch(type -> kind.matcher(type.asText()).matches());
+    }
+
+    private static Path socket(JsonNode plugin) {
+      return SOCKETS.resolve(plugin.path("Id").asText()).resolve(plugin.at("/Config/Interface/Socket").asText());
     }
 
     /** @param files the plug-in's, on this machine */
@@ -136,8 +157,7 @@ public final class EnginePlugins implements DriverSource {
       if (shared.isEmpty()) {
         log.info("the plug-in {} has no propagatedMount: volumes it mounts cannot be used by tasks", name);
       }
-      return new DriverEndpoint(name,
-          SOCKETS.resolve(plugin.path("Id").asText()).resolve(plugin.path("Config").path("Interface").path("Socket").asText()),
+      return new DriverEndpoint(name, socket(plugin),
           new SharedFolder(STAGING, files.resolve("rootfs").resolve(STAGING.toString().substring(1))),
           new SharedFolder(Path.of(shared.isEmpty() ? "/data/published" : shared), files.resolve("propagated-mount")));
     }

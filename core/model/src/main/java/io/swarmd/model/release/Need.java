@@ -71,6 +71,8 @@ public record Need(Release release, String what) {
       case Secret secret when secret.getId().startsWith(Webhook.PREFIX) -> Optional.of(WEBHOOK);
       case Secret secret when isLogin(secret) && !isLogin((Secret) before) ->
           third("registry login " + secret.getSpec().getAnnotations().getName());
+      case Secret secret when secret.getSpec().hasDriver() && !((Secret) before).getSpec().hasDriver() ->
+          Optional.of(new Need(Release.FOURTH, "the driver of secret " + secret.getSpec().getAnnotations().getName()));
       case Volume volume when !((Volume) before).hasSpec() ->
           third("cluster volume " + volume.getSpec().getAnnotations().getName());
       case Resource resource when resource.getKind().equals(VolumeBackup.KIND) && ((Resource) before).getId().isEmpty() ->

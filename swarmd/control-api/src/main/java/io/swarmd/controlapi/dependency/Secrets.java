@@ -30,6 +30,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import java.security.MessageDigest;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
@@ -67,14 +68,30 @@ public final class Secrets {
         .map(Secrets::withoutData).toList()).build();
   }
 
+  /**
+   * Also refuses a driver that this manager lacks, with the error text of Docker Engine. Teams and upgrades refuse first.
+   *
+   * @param drivers answers whether there is one with a name
+   */
+  public Function<StoreView, CompletableFuture<Function<Transaction, CreateSecretResponse>>> create(
+      CreateSecretRequest request, Function<String, CompletableFuture<Boolean>> drivers) {
+    Function<Transaction, CreateSecretResponse> creation = create(request);
+    String driver = request.getSpec().getDriver().getName();
+    return _ -> driver.isEmpty() ? CompletableFuture.completedFuture(creation)
+        : drivers.apply(driver).thenApply(found -> found ? creation : creation.andThen(_ -> {
+          throw Refusal.of(Status.UNKNOWN, "plugin \"" + driver + "\" not found");
+        }));
+  }
+
   public Function<Transaction, CreateSecretResponse> create(CreateSecretRequest request) {
     Refusal.unlessGiven(request.hasSpec());
     SecretSpec spec = request.getSpec();
     Names.checkFileName(spec.getAnnotations().getName());
     if (spec.hasDriver()) {
-      refuseDriver(spec.getDriver().getName());
+      checkDriver(spec);
+    } else {
+      DependencyRules.checkSize(Table.SECRET, spec.getData(), DATA_BOUND);
     }
-    DependencyRules.checkSize(Table.SECRET, spec.getData(), DATA_BOUND);
     checkLogin(spec);
     Secret secret = Secret.newBuilder().setId(ObjectId.next(environment.random())).setSpec(spec).build();
     return tx -> CreateSecretResponse.newBuilder()
@@ -92,10 +109,14 @@ public final class Secrets {
     }
   }
 
-  /** Secret drivers are plugins of managers, which have none here; the error text is that of Docker Engine. */
-  private static void refuseDriver(String driver) {
-    throw driver.isEmpty() ? Refusal.invalidArgument("secret driver must have a name")
-        : Refusal.of(Status.UNKNOWN, "plugin \"" + driver + "\" not found");
+  private static void checkDriver(SecretSpec spec) {
+    if (spec.getDriver().getName().isEmpty()) {
+      throw Refusal.invalidArgument("secret driver must have a name");
+    }
+    if (!spec.getData().isEmpty()) {
+      throw Refusal.invalidArgument("a secret with a driver has no data: change its value where the driver "
+          + spec.getDriver().getName() + " gets it");
+    }
   }
 
   public Function<Transaction, UpdateSecretResponse> update(UpdateSecretRequest request) {
@@ -103,6 +124,9 @@ public final class Secrets {
     Refusal.unlessGiven(request.hasSecretVersion());
     Refusal.unlessGiven(request.hasSpec());
     SecretSpec asked = request.getSpec();
+    if (asked.hasDriver()) {
+      checkDriver(asked);
+    }
     if (!asked.getData().isEmpty()) {
       DependencyRules.checkSize(Table.SECRET, asked.getData(), DATA_BOUND);
     }
@@ -114,11 +138,8 @@ public final class Secrets {
       Secret.Builder changed = stored.toBuilder();
       changed.getMetaBuilder().setVersion(request.getSecretVersion());
       checkLogin(asked.getData().isEmpty() ? asked.toBuilder().setData(stored.getSpec().getData()).build() : asked);
-      if (!asked.getData().isEmpty() && !sameContent(asked, stored.getSpec())) {
+      if ((!asked.getData().isEmpty() || asked.hasDriver()) && !sameContent(asked, stored.getSpec())) {
         DependencyRules.checkSameStack(Table.SECRET, stored.getSpec().getAnnotations(), asked.getAnnotations());
-        if (asked.hasDriver()) {
-          refuseDriver(asked.getDriver().getName());
-        }
         RouteUse.checkSecret(tx, next);
         checkVariables(tx, stored, asked);
         return UpdateSecretResponse.newBuilder()
@@ -150,7 +171,7 @@ public final class Secrets {
   /** Compares the data in constant time, so that nobody can guess it byte by byte. */
   private static boolean sameContent(SecretSpec asked, SecretSpec stored) {
     return MessageDigest.isEqual(asked.getData().toByteArray(), stored.getData().toByteArray())
-        && asked.getTemplating().equals(stored.getTemplating());
+        && asked.getTemplating().equals(stored.getTemplating()) && asked.getDriver().equals(stored.getDriver());
   }
 
   public Function<Transaction, RemoveSecretResponse> remove(RemoveSecretRequest request) {
