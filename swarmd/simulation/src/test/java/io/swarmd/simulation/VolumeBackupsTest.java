@@ -35,6 +35,7 @@ import io.swarmd.simulation.network.Conditions;
 import io.swarmd.store.Table;
 import io.swarmd.store.backup.BackedUpVolumes;
 import io.swarmd.store.local.LocalStore;
+import io.swarmd.store.problem.HiddenProblems;
 import io.swarmd.store.simulated.LogFaults;
 import java.time.Duration;
 import java.time.Instant;
@@ -223,7 +224,8 @@ class VolumeBackupsTest {
   }
 
   private Optional<String> problem(Instant now) {
-    return VolumeBackup.problem(store().view().get(Table.RESOURCE, VolumeBackup.id("data")).orElseThrow(), now);
+    return new HiddenProblems(route -> route).find(store().view(), store().view(), now).stream()
+        .filter(problem -> problem.getId().equals("data")).map(problem -> problem.getName() + ": " + problem.getText()).findAny();
   }
 
   private Service service() {

@@ -8,10 +8,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** One run of restic, which ends when its target hangs, and when this process dies. */
+/** One run of restic, which ends when its target hangs or keeps refusing, and when this process dies. */
 final class ResticProcess {
 
   /**
@@ -115,10 +119,40 @@ final class ResticProcess {
     }
   }
 
+  /** A full target takes each upload and then refuses it. restic tries for many minutes, and its tries look like progress. */
+  static final class Refusals {
+
+    private static final Pattern RETRY = Pattern.compile("(\\w+\\(<.*?>).* returned error, retrying after \\S+: (.*)");
+    private static final int TRIES = 3;
+
+    private record Tries(Duration first, int count) {}
+
+    private final Map<String, Tries> files = new HashMap<>();
+    private final Duration longest;
+
+    Refusals(Duration longest) {
+      this.longest = longest;
+    }
+
+    /** The target's answer, once it has refused one file often and for long. Single errors of a large backup do not add up. */
+    Optional<String> lasting(String line, Duration now) {
+      Matcher retry = RETRY.matcher(line);
+      if (!retry.find()) {
+        return Optional.empty();
+      }
+      Tries tries = files.merge(retry.group(1), new Tries(now, 1), (old, _) -> new Tries(old.first(), old.count() + 1));
+      return Optional.of(retry.group(2)).filter(_ -> tries.count() >= TRIES && now.minus(tries.first()).compareTo(longest) >= 0);
+    }
+  }
+
   private void listen(Process process) {
+    Refusals refusals = new Refusals(restic.patience().dividedBy(2));
     try (var lines = process.errorReader(StandardCharsets.UTF_8)) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        errors.append(restic.withoutKeys(line)).append('\n').delete(0, Math.max(0, errors.length() - KEPT_CHARACTERS));
+        String shown = restic.withoutKeys(line);
+        errors.append(shown).append('\n').delete(0, Math.max(0, errors.length() - KEPT_CHARACTERS));
+        refusals.lasting(shown, Duration.ofNanos(System.nanoTime())).filter(_ -> givenUp.isEmpty()).ifPresent(answer ->
+            giveUp(process, "target " + restic.target().getName() + " keeps failing, and may be full: " + shortened(answer)));
       }
     } catch (IOException closed) {
       // The program was ended.
@@ -186,8 +220,11 @@ final class ResticProcess {
   /** The line that says most. */
   private String complaint() {
     List<String> lines = errors.toString().lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
-    String line = lines.stream().filter(each -> each.startsWith("Fatal: ")).findFirst()
-        .or(() -> lines.stream().findFirst()).orElse("").replace("Fatal: ", "");
+    return shortened(lines.stream().filter(each -> each.startsWith("Fatal: ")).findFirst()
+        .or(() -> lines.stream().findFirst()).orElse("").replace("Fatal: ", ""));
+  }
+
+  private static String shortened(String line) {
     return line.length() <= LONGEST_MESSAGE ? line
         : line.substring(0, LONGEST_MESSAGE / 2) + "..." + line.substring(line.length() - LONGEST_MESSAGE / 2);
   }

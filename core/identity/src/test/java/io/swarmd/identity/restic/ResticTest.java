@@ -39,6 +39,20 @@ class ResticTest {
   }
 
   @Test
+  void onlyAFileThatIsRefusedOftenAndForLongEndsTheRun() {
+    String line = "Save(<data/%s>) returned error, retrying after 552.330144ms: client.PutObject: We encountered an internal error";
+    ResticProcess.Refusals refusals = new ResticProcess.Refusals(Duration.ofSeconds(60));
+    for (int second : List.of(0, 1, 2, 59)) {
+      assertThat(refusals.lasting(line.formatted("6c9710b28d"), Duration.ofSeconds(second))).isEmpty();
+    }
+    for (int second : List.of(59, 200)) {
+      assertThat(refusals.lasting(line.formatted("85caaacc32"), Duration.ofSeconds(second))).isEmpty();
+    }
+    assertThat(refusals.lasting(line.formatted("6c9710b28d"), Duration.ofSeconds(200)))
+        .contains("client.PutObject: We encountered an internal error");
+  }
+
+  @Test
   void targetThatHangsIsGivenUp() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Restic restic = new Restic(at("s3:http://127.0.0.1:" + silent.getLocalPort() + "/bucket"), Duration.ofSeconds(1));

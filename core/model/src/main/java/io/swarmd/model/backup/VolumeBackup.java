@@ -76,12 +76,7 @@ public final class VolumeBackup {
         || run.getStep() == Step.SAVE && run.getPlan().getHow().equals(BackupLabels.STOP);
   }
 
-  /** What is wrong with the backups of a volume, as a sentence that names it. Empty if nothing is, and for other resources. */
-  public static Optional<String> problem(Resource resource, Instant now) {
-    return of(resource).flatMap(state -> trouble(state, now).map(text -> "volume " + state.getVolume() + ": " + text));
-  }
-
-  /** As {@link #problem}, without the name. The text stays the same while the trouble does. */
+  /** What is wrong with the backups of a volume; empty if nothing is. The text stays the same while the trouble does. */
   public static Optional<String> trouble(VolumeBackupState state, Instant now) {
     if (!state.hasPlan()) {
       return Optional.empty();

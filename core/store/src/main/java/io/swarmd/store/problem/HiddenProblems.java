@@ -3,9 +3,11 @@ package io.swarmd.store.problem;
 import io.swarmd.api.v1.Problem;
 import io.swarmd.api.v1.RouteStatus;
 import io.swarmd.model.backup.SwarmBackupRecord;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.backup.BackedUpVolumes;
 import io.swarmd.store.route.RouteHealth;
 import java.time.Instant;
 import java.util.List;
@@ -21,7 +23,15 @@ public record HiddenProblems(UnaryOperator<RouteStatus> reports) {
 
   /** @param visible the part of the store that the reader may see */
   public List<Problem> find(StoreView all, StoreView visible, Instant now) {
-    return Stream.concat(ofRoutes(all, visible, now), ofSwarmBackups(visible, now)).toList();
+    return Stream.of(ofRoutes(all, visible, now), ofSwarmBackups(visible, now), ofVolumeBackups(visible, now))
+        .flatMap(problems -> problems).toList();
+  }
+
+  /** Members see those of their volumes, and viewers see no reasons. */
+  private static Stream<Problem> ofVolumeBackups(StoreView visible, Instant now) {
+    return BackedUpVolumes.resources(visible).stream().flatMap(resource -> VolumeBackup.of(resource).stream())
+        .flatMap(state -> VolumeBackup.trouble(state, now)
+            .map(text -> ProblemRules.of("backup", state.getVolume(), "volume " + state.getVolume(), text).build()).stream());
   }
 
   /** Only admins see the record. Ids have a blank, which the name of no volume has. */

@@ -83,24 +83,26 @@ class VolumeBackupsSoakTest {
     }
   }
 
-  @Test
-  void rowsOutliveFailuresTheHomeAndTheSwarm() throws Exception {
+  private void startShop(int managers) throws IOException {
     Machine.needPrograms();
     Tools.need("restic", "weed", "curl");
     assumeThat(Path.of(BIN, "pg_amcheck")).exists();
-    startSwarm(3);
+    startSwarm(managers);
     keys += swarmctl("backup", "target", "add", "offsite", repository(), "--keys", keysFile()).orFail().lines()
         .filter(line -> line.startsWith("RESTIC_PASSWORD=")).findFirst().orElseThrow() + "\n";
     assertThat(deploy("0 25 * * *", "stop").text()).contains("volume shop_db: label swarmd.backup");
     deploy(NEVER, "stop").orFail();
     awaitRowsAbove(0);
+  }
 
+  @Test
+  void rowsOutliveFailuresTheHomeAndTheSwarm() throws Exception {
+    startShop(3);
     liveBackupsAreRestoredByTheirTime();
     dumpThatFailsIsNoBackup();
     long rows = backupOutlivesTheLeader();
     restoreOutlivesTheHome(rows);
     scheduledDumpHasTheRows(rows);
-    targetThatIsDownOrFullLosesNothing();
     newSwarmNeedsOnlyTheTarget(rows);
   }
 
@@ -185,7 +187,10 @@ class VolumeBackupsSoakTest {
     await().atMost(LONG).until(() -> swarmctl("volume", "backup", "shop_db").succeeded());
   }
 
-  private void targetThatIsDownOrFullLosesNothing() throws Exception {
+  @Test
+  void targetThatIsDownOrFullLosesNothing() throws Exception {
+    startShop(1);
+    report(swarmctl("volume", "backup", "shop_db").orFail());
     awaitRowsAbove(0);
     List<String> before = backups("shop_db");
     String container = container("shop_db");
@@ -203,6 +208,7 @@ class VolumeBackupsSoakTest {
     startWeed();
     assertThat(backups("shop_db")).isEqualTo(before);
     restic("check --no-lock --read-data").orFail();
+    report(swarmctl("volume", "backup", "shop_db").orFail());
   }
 
   private void newSwarmNeedsOnlyTheTarget(long rows) throws Exception {
