@@ -107,7 +107,7 @@ class VolumeBackupsTest {
     cluster.crash(cluster.leader().orElseThrow());
     pass(WHILE);
 
-    assertThat(nodes.steps()).containsExactly(Step.CHECK, Step.SAVE, Step.TIDY);
+    assertThat(nodes.steps()).as("%s", state()).containsExactly(Step.CHECK, Step.SAVE, Step.TIDY);
     assertThat(nodes.ranMeanwhile).isEmpty();
     assertThat(running()).hasSize(1).noneMatch(task -> task.getId().equals(first.getId()));
     assertThat(service().getSpecVersion()).isEqualTo(before.getSpecVersion());
@@ -122,7 +122,7 @@ class VolumeBackupsTest {
     nodes.errors.put(Step.SAVE, "no space left");
     reach(Step.SAVE);
     pass(WHILE);
-    assertThat(nodes.steps()).containsExactly(Step.CHECK, Step.SAVE);
+    assertThat(nodes.steps()).as("%s", state()).containsExactly(Step.CHECK, Step.SAVE);
     assertThat(running()).hasSize(1);
     assertThat(problem(environment.now())).contains("volume data: the backup failed: no space left");
 
@@ -158,7 +158,7 @@ class VolumeBackupsTest {
     assertThat(running()).isEmpty();
     cluster.crash(cluster.leader().orElseThrow());
     pass(WHILE);
-    assertThat(nodes.steps()).containsExactly(Step.FETCH, Step.SWAP);
+    assertThat(nodes.steps()).as("%s", state()).containsExactly(Step.FETCH, Step.SWAP);
     assertThat(running()).extracting(Task::getNodeId).containsExactly(next);
     assertThat(state().getReplacedList()).hasSize(2)
         .allMatch(data -> Duration.between(environment.now(), WireTime.instant(data.getUntil())).toHours() == 23);

@@ -89,6 +89,7 @@ final class TaskRules {
       violations.add("from " + from + " to " + to + " by " + by + ": " + describe(task));
     }
     if (old.getDesiredState() != task.getDesiredState() && !by.contains("task-orchestrator")
+        && !(by.contains("volume-backups") && task.getDesiredState() == TaskState.SHUTDOWN)
         && !StickyRules.mayBeStopped(old, task, by)) {
       violations.add("the desired state was changed by " + by + ": " + describe(task));
     }
