@@ -104,7 +104,7 @@ class VolumeBackupsTest {
     Service before = service();
     Task first = running().getFirst();
     reach(step);
-    cluster.crash(cluster.leader().orElseThrow());
+    loseLeader();
     pass(WHILE);
 
     assertThat(nodes.steps()).as("%s", state()).containsExactly(Step.CHECK, Step.SAVE, Step.TIDY);
@@ -130,6 +130,7 @@ class VolumeBackupsTest {
     reach(Step.TIDY);
     pass(WHILE);
     assertThat(problem(environment.now())).isEmpty();
+    assertThat(running()).as("the history of the slot does not keep it empty").hasSize(1);
   }
 
   @Test
@@ -156,7 +157,7 @@ class VolumeBackupsTest {
         tx.update(Table.RESOURCE, VolumeBackup.resource(restoring, tx.get(Table.RESOURCE, VolumeBackup.id("data")))));
     reach(Step.SWAP);
     assertThat(running()).isEmpty();
-    cluster.crash(cluster.leader().orElseThrow());
+    loseLeader();
     pass(WHILE);
     assertThat(nodes.steps()).as("%s", state()).containsExactly(Step.FETCH, Step.SWAP);
     assertThat(running()).extracting(Task::getNodeId).containsExactly(next);
@@ -200,6 +201,12 @@ class VolumeBackupsTest {
         .build(), answers.then(_ -> leader.control().orElseThrow()
             .createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), answers.then(_ -> { }))));
     pass(WHILE);
+  }
+
+  private void loseLeader() {
+    SimulatedManager lost = cluster.leader().orElseThrow();
+    cluster.crash(lost);
+    cluster.group().elect((lost.member() + 1) % cluster.managers().size());
   }
 
   private void reach(Step step) {

@@ -5,7 +5,6 @@ import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
-import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.ReplacedData;
 import io.swarmd.api.v1.VolumeBackupPlan;
@@ -22,7 +21,6 @@ import io.swarmd.model.node.NodeName;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.time.WireTime;
-import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.Change;
 import io.swarmd.store.Interest;
 import io.swarmd.store.StoreView;
@@ -244,7 +242,8 @@ public final class VolumeBackups extends Reconciler<String> {
   }
 
   private List<Unit.Write> stop(VolumeBackupState.Builder state, StoreView view, Instant now) {
-    List<Task> tasks = VolumeTasks.of(state.getVolume(), state.getRun().getNodeId(), view).tasks();
+    VolumeTasks users = VolumeTasks.of(state.getVolume(), state.getRun().getNodeId(), view);
+    List<Task> tasks = users.tasks();
     if (tasks.isEmpty()) {
       Runs.go(state, VolumeBackup.isRestore(state.getRun()) ? Step.SWAP : Step.SAVE, now);
       return List.of();
@@ -253,7 +252,7 @@ public final class VolumeBackups extends Reconciler<String> {
       return fail(state, "task " + TaskName.of(tasks.getFirst()) + " did not stop", now);
     }
     enqueueAt(state.getVolume(), now.plus(LOOK));
-    return Writes.desire(tasks, TaskState.SHUTDOWN);
+    return users.stop();
   }
 
   private List<Unit.Write> ask(VolumeBackupState.Builder state, Node node, StoreView view, Instant now) {

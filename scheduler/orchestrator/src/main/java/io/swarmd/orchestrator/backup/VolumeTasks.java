@@ -2,6 +2,7 @@ package io.swarmd.orchestrator.backup;
 
 import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
+import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
@@ -9,10 +10,13 @@ import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.backup.BackedUpVolumes;
 import io.swarmd.store.home.Homes;
@@ -43,6 +47,22 @@ record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
         || service(task).map(service -> service.getUpdateStatus().getState())
             .filter(state -> state == UpdateStatus.UpdateState.UPDATING || state == UpdateStatus.UpdateState.ROLLBACK_STARTED)
             .isPresent());
+  }
+
+  /** A restart policy could take the stop for the end of a slot. There no task speaks for the slot, so it is filled as a new one. */
+  List<Unit.Write> stop() {
+    List<Task> silenced = tasks.stream().filter(task -> TaskStates.wanted(task) && !task.hasJobIteration() && mayBeLast(task))
+        .flatMap(task -> view.find(Index.TASK_BY_SERVICE, task.getServiceId()).stream()
+            .filter(other -> other.getSlot() == task.getSlot() && !TaskStates.leaving(other)
+                && (other.getId().equals(task.getId()) || !TaskStates.wanted(other))))
+        .distinct().toList();
+    return Stream.concat(Writes.giveWay(silenced).stream(),
+        Writes.desire(tasks.stream().filter(task -> !silenced.contains(task)).toList(), TaskState.SHUTDOWN).stream()).toList();
+  }
+
+  private static boolean mayBeLast(Task task) {
+    RestartRule rule = RestartRule.of(task.getSpec());
+    return rule.condition() == RestartCondition.NONE || rule.counts();
   }
 
   private Optional<Service> service(Task task) {
