@@ -129,6 +129,11 @@ final class NetworkedController extends ForwardingController {
     }
 
     @Override
+    public TaskConnection attach(TaskCommand command, Runnable start) throws IOException {
+      return access.attach(command, start);
+    }
+
+    @Override
     public TaskConnection connect(int port) throws IOException {
       return access.connect(port);
     }

@@ -20,6 +20,16 @@ public interface TaskAccess {
    */
   TaskConnection run(TaskCommand command) throws IOException;
 
+  /**
+   * Connects to the own command of a one-off task, so that none of its output is missed.
+   *
+   * @param start starts the task, and blocks until it runs
+   * @throws IllegalArgumentException as {@link #run} does
+   */
+  default TaskConnection attach(TaskCommand command, Runnable start) throws IOException {
+    throw new IllegalStateException("this node runs no one-off commands");
+  }
+
   /** Connects to a TCP port on the task's own localhost. */
   TaskConnection connect(int port) throws IOException;
 

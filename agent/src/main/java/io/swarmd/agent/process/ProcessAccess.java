@@ -6,6 +6,7 @@ import io.swarmd.agent.system.NetworkNamespace;
 import io.swarmd.agent.system.PseudoTerminal;
 import io.swarmd.api.v1.TaskCommand;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +16,8 @@ import java.util.Optional;
 /** Access to a task that runs as a process of this machine. */
 record ProcessAccess(ProcessSpec spec, TaskDirectory directory, ProcessExecutorContext context) implements TaskAccess {
 
+  private static final long POLL_MILLIS = 5;
+
   private ProcessTable.Identity process() {
     return directory.process().filter(ProcessTable.Identity::isAlive)
         .orElseThrow(() -> new IllegalStateException("the task does not run"));
@@ -23,6 +26,20 @@ record ProcessAccess(ProcessSpec spec, TaskDirectory directory, ProcessExecutorC
   @Override
   public TaskConnection connect(int port) throws IOException {
     return new NetworkNamespace(Path.of("/proc", Long.toString(process().pid()), "ns", "net")).connection(port);
+  }
+
+  @Override
+  public TaskConnection attach(TaskCommand asked, Runnable start) throws IOException {
+    start.run();
+    try {
+      ProcessStopper.waitUntil(
+          () -> Files.exists(directory.settled()) || directory.process().filter(ProcessTable.Identity::isAlive).isEmpty(),
+          POLL_MILLIS);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException();
+    }
+    return run(asked.toBuilder().addAllWords(spec.command()).build());
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.swarmd.agent.process;
 import io.swarmd.agent.access.CommandNotFound;
 import io.swarmd.agent.health.HealthCheck;
 import io.swarmd.model.expansion.SecretVariables;
+import io.swarmd.model.oneoff.OneOff;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -57,9 +58,15 @@ final class ProcessLaunch {
       settling.addAll(spec.files().mountLines(taskId));
       settling.addAll(volumes.mountLines());
     }
+    List<String> command = spec.command();
+    if (OneOff.is(spec.task())) {
+      // The task only holds the place. Its command runs beside it, where it can have input and a terminal.
+      command = List.of(program("sleep", Programs.DEFAULT_PATH), Integer.toString(Integer.MAX_VALUE));
+      settling.add("echo >" + LaunchScript.quoted(directory.settled().toString()));
+    }
     LaunchScript script = new LaunchScript(
         context.namespaces(), network.enterCommand(), counting, limiting, settling, workingDirectory(), spec.stopSignal(),
-        asUser(spec.command()));
+        asUser(command));
     directory.write(script.outer(directory),
         context.namespaces().available() ? Optional.of(script.inner(directory)) : Optional.empty());
   }

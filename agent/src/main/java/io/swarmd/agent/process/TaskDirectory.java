@@ -50,6 +50,11 @@ record TaskDirectory(Path path) {
     return path.resolve("outlived");
   }
 
+  /** Exists once a one-off task has its mounts. */
+  Path settled() {
+    return path.resolve("settled");
+  }
+
   Path newPid() {
     return path.resolve("pid.new");
   }

@@ -17,6 +17,7 @@ import io.swarmd.api.UpdateVolumeStatusRequest.VolumeStatusUpdate;
 import io.swarmd.csi.NodeStorage;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.task.TaskName;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -192,7 +193,8 @@ public final class Worker {
   private void start(Task task, TaskStatus status) {
     TaskController controller;
     try {
-      controller = volumes.control(task, executor.controller(task, dependencies.of(task, volumes)));
+      TaskController plain = volumes.control(task, executor.controller(task, dependencies.of(task, volumes)));
+      controller = OneOff.is(task) ? new OneOffController(plain, loop) : plain;
     } catch (RuntimeException refusal) {
       refuse(task, status, refusal);
       return;

@@ -286,6 +286,11 @@ public final class Invocation {
     return arguments;
   }
 
+  /** Returns the arguments before {@code --}; none if the line has no such word. */
+  public List<String> argumentsBeforeDashes() {
+    return arguments.subList(0, given("--") ? (int) number("--") : 0);
+  }
+
   /** Returns the only argument. */
   public String argument() {
     return arguments.getFirst();

@@ -22,7 +22,7 @@ public final class Parser {
   /** A parsed path, and the words after it. */
   public record Line(CommandPath place, List<String> rest) {}
 
-  /** The flags and arguments of a command. */
+  /** The flags and arguments of a command. The value of {@code --} is the number of arguments before it. */
   record Request(Map<String, List<String>> flags, List<String> arguments) {}
 
   /** Follows names of groups and commands as far as possible; errors in the rest are found later. */
@@ -87,6 +87,7 @@ public final class Parser {
     while (!rest.isEmpty()) {
       String word = rest.removeFirst();
       if (word.equals("--")) {
+        flags.put(word, List.of(Integer.toString(arguments.size())));
         arguments.addAll(rest);
         rest.clear();
       } else if (word.startsWith("--")) {

@@ -31,6 +31,7 @@ public final class ExecCommand {
       Flag.text("--env", "set a variable (NAME=VALUE, or NAME for its value here); may be repeated").shorthand("-e");
   private static final Flag USER = Flag.text("--user", "as which user (NAME or UID, with :GROUP or without)").shorthand("-u");
   private static final Flag WORKDIR = Flag.text("--workdir", "in which directory").shorthand("-w");
+  static final List<Flag> FLAGS = List.of(INTERACTIVE, TTY, ENV, USER, WORKDIR);
   private static final ArgumentRule TASK_AND_COMMAND = arguments -> {
     if (arguments.size() < 2) {
       throw new UsageException(arguments.isEmpty() ? "task missing" : "command missing");
@@ -41,27 +42,39 @@ public final class ExecCommand {
 
   public static Command command() {
     return Command.of("exec", "Run a command in a running task", "<task> <command> [<argument>...]", TASK_AND_COMMAND,
-        List.of(INTERACTIVE, TTY, ENV, USER, WORKDIR), ExecCommand::run).withFlagsFirst();
+        FLAGS, ExecCommand::run).withFlagsFirst();
   }
 
   private static void run(Invocation in) {
-    boolean typed = in.on(INTERACTIVE.name()) && in.on(TTY.name());
-    if (typed && !in.typesOnTerminal()) {
-      throw new CommandException("the input is no terminal: leave out --tty");
-    }
+    TaskCommand.Builder command = settings(in).addAllWords(in.arguments().subList(1, in.arguments().size()));
     FindTaskResponse task = TaskConnection.find(in, in.argument());
-    TaskCommand.Builder command = TaskCommand.newBuilder().addAllWords(in.arguments().subList(1, in.arguments().size()))
-        .setInput(in.on(INTERACTIVE.name())).setTerminal(in.on(TTY.name())).setUser(in.text(USER.name()))
-        .setDirectory(in.text(WORKDIR.name()));
-    in.each(ENV.name()).forEach(entry -> variable(in, entry).ifPresent(command::addEnvironment));
-    if (typed) {
-      OwnTerminal.size().ifPresent(command::setSize);
-    }
-    int exitCode;
     try (TaskConnection line = TaskConnection.open(in, task,
         OpenConnection.newBuilder().setPurpose("exec " + command.getWords(0)).setCommand(command))) {
-      exitCode = typed ? onTerminal(in, line) : copyStreams(in, line);
+      follow(in, line);
     }
+  }
+
+  private static boolean isTyped(Invocation in) {
+    return in.on(INTERACTIVE.name()) && in.on(TTY.name());
+  }
+
+  /** What the flags say; a command without words. */
+  static TaskCommand.Builder settings(Invocation in) {
+    if (isTyped(in) && !in.typesOnTerminal()) {
+      throw new CommandException("the input is no terminal: leave out --tty");
+    }
+    TaskCommand.Builder command = TaskCommand.newBuilder().setInput(in.on(INTERACTIVE.name())).setTerminal(in.on(TTY.name()))
+        .setUser(in.text(USER.name())).setDirectory(in.text(WORKDIR.name()));
+    in.each(ENV.name()).forEach(entry -> variable(in, entry).ifPresent(command::addEnvironment));
+    if (isTyped(in)) {
+      OwnTerminal.size().ifPresent(command::setSize);
+    }
+    return command;
+  }
+
+  /** Copies input and output until the command ends, and passes its exit code on. */
+  static void follow(Invocation in, TaskConnection line) {
+    int exitCode = isTyped(in) ? onTerminal(in, line) : copyStreams(in, line);
     if (exitCode != 0) {
       throw new CommandExit(exitCode);
     }

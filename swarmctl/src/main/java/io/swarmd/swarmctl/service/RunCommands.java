@@ -13,7 +13,9 @@ import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.lookup.Objects;
+import io.swarmd.swarmctl.reach.OneOffCommand;
 import io.swarmd.swarmctl.service.progress.Progress;
 import io.swarmd.swarmctl.service.progress.Statuses;
 import java.util.ArrayList;
@@ -48,20 +50,39 @@ final class RunCommands {
   }
 
   static Command run() {
-    return Command.of("run", "Run jobs, and services with a schedule, now", "<service ID>...",
-        ArgumentRule.some("service ID missing"), WAITING, in -> change(in, (service, spec) -> {
-          refuseStopped(service);
-          if (!runs(service)) {
-            throw new CommandException(
-                "service " + name(service) + " is no job and has no schedule: 'service restart' replaces its tasks");
+    return Command.of("run", "Run jobs, and services with a schedule, now; or one command with the settings of a service",
+        "<service ID>... | <service ID>[.<slot>] -- <command> [<argument>...]", ArgumentRule.some("service ID missing"),
+        Flag.together(WAITING, OneOffCommand.FLAGS), in -> {
+          if (in.argumentsBeforeDashes().isEmpty()) {
+            refuseFlags(in, OneOffCommand.FLAGS, "needs a command: write SERVICE -- COMMAND");
+            runAgain(in);
+          } else {
+            refuseFlags(in, WAITING, "is for jobs, not for a command after --");
+            OneOffCommand.run(in);
           }
-          boolean waits = Schedule.of(service.getSpec().getAnnotations()).filter(schedule -> !schedule.replaces()).isPresent();
-          if (waits && Statuses.of(in, List.of(service)).get(service.getId()).getRunningTasks() > 0) {
-            throw new CommandException("service " + name(service) + " still runs; the label " + Schedule.OVERLAP
-                + "=replace lets a new run end the one before");
-          }
-          force(spec);
-        }));
+        });
+  }
+
+  private static void refuseFlags(Invocation in, List<Flag> flags, String why) {
+    flags.stream().filter(flag -> in.given(flag.name())).findFirst().ifPresent(flag -> {
+      throw new UsageException(flag.name() + " " + why);
+    });
+  }
+
+  private static void runAgain(Invocation in) {
+    change(in, (service, spec) -> {
+      refuseStopped(service);
+      if (!runs(service)) {
+        throw new CommandException("service " + name(service) + " is no job and has no schedule: 'service restart' replaces its "
+            + "tasks, and 'service run " + name(service) + " -- COMMAND' runs a command");
+      }
+      boolean waits = Schedule.of(service.getSpec().getAnnotations()).filter(schedule -> !schedule.replaces()).isPresent();
+      if (waits && Statuses.of(in, List.of(service)).get(service.getId()).getRunningTasks() > 0) {
+        throw new CommandException("service " + name(service) + " still runs; the label " + Schedule.OVERLAP
+            + "=replace lets a new run end the one before");
+      }
+      force(spec);
+    });
   }
 
   static Command promote() {

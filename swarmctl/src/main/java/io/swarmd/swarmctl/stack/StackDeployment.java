@@ -15,6 +15,7 @@ import io.swarmd.api.v1.TestDeploymentRequest;
 import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.project.Deploy;
 import io.swarmd.compose.project.Project;
+import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.placement.NodeRules;
 import io.swarmd.model.release.Need;
 import io.swarmd.model.release.Release;
@@ -176,7 +177,8 @@ final class StackDeployment {
   private List<Service> orphans() {
     Set<String> inFiles = Stream.concat(wanted.services.keySet().stream(),
         project.inactiveServices().stream().map(key -> ServiceTranslation.name(project, key))).collect(Collectors.toSet());
-    return stored.services.values().stream().filter(service -> !inFiles.contains(StoredStack.name(service))).toList();
+    return stored.services.values().stream().filter(service -> !inFiles.contains(StoredStack.name(service)))
+        .filter(service -> !OneOff.is(service.getSpec())).toList();
   }
 
   /**

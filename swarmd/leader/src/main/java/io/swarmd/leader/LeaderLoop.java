@@ -29,6 +29,7 @@ import io.swarmd.orchestrator.enforcer.ConstraintEnforcer;
 import io.swarmd.orchestrator.enforcer.VolumeEnforcer;
 import io.swarmd.orchestrator.image.ImagePruning;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
+import io.swarmd.orchestrator.job.AbandonedOneOffs;
 import io.swarmd.orchestrator.problem.WebhookLoop;
 import io.swarmd.orchestrator.reaper.TaskReaper;
 import io.swarmd.orchestrator.rollout.Rollouts;
@@ -129,6 +130,7 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
         new LeaderLoop("exec-jobs", shared, () -> new ExecJobs(settings.commands()), Release.THIRD),
         new LeaderLoop("volume-backups", shared, () -> new VolumeBackups(settings.volumes()), Release.FOURTH),
         new LeaderLoop("scaling", shared, () -> new Scaler(settings.use()), Release.THIRD),
+        new LeaderLoop("one-offs", shared, AbandonedOneOffs::new, Release.FOURTH),
         new LeaderLoop("start-gate", shared, StartGate::new),
         new LeaderLoop("changed-data", shared, SecretAndConfigRotation::new),
         new LeaderLoop("slot-homes", shared, SlotHomes::new),

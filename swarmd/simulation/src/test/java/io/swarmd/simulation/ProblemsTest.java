@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.NodeDescription;
+import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
@@ -13,6 +14,9 @@ import io.swarmd.api.v1.Notice;
 import io.swarmd.api.v1.WebhookSettings;
 import io.swarmd.controlapi.ControlService;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.node.NetworkLabels;
+import io.swarmd.model.oneoff.OneOff;
+import io.swarmd.model.problem.ServiceProblems;
 import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.schedule.TimeLimit;
@@ -49,7 +53,7 @@ class ProblemsTest {
   private final List<Integer> tries = new ArrayList<>();
   private Optional<String> refusal = Optional.empty();
   private final Cluster cluster = new Cluster(environment, 3,
-      id -> NodeDescription.newBuilder().setHostname(id).build(), LogFaults.NONE, new Observer() {
+      ProblemsTest::swarmd, LogFaults.NONE, new Observer() {
         @Override
         public CompletableFuture<Optional<String>> webhookIsCalled(WebhookSettings to, String text, List<Notice> notices) {
           tries.add(text.length());
@@ -69,6 +73,12 @@ class ProblemsTest {
     pass(10);
     cluster.leader().flatMap(SimulatedManager::store).orElseThrow().update(tx -> tx.create(Table.SECRET, InternalSecrets.with(
         Webhook.SETTINGS, WebhookSettings.newBuilder().setUrl("http://chat.test").build(), Optional.empty())));
+  }
+
+  private static NodeDescription swarmd(String id) {
+    NodeDescription.Builder node = NodeDescription.newBuilder().setHostname(id);
+    node.getEngineBuilder().putLabels(NetworkLabels.CARRIES, NetworkLabels.OVERLAY);
+    return node.build();
   }
 
   private static TaskBehavior behavior(double end, Duration work) {
@@ -189,6 +199,27 @@ class ProblemsTest {
     pass(700);
     assertThat(tasks("report")).extracting(task -> task.getId().equals(hanging) + " " + task.getStatus().getState())
         .containsExactlyInAnyOrder("true FAILED", "false COMPLETE", "false COMPLETE");
+  }
+
+  @Test
+  void oneOffCommandsWithoutClientsAreNotSentAndGoUnderAnyLeader() {
+    behave(CRASHING);
+    for (String role : List.of("worker", "none")) {
+      create("web-run-" + role, spec -> {
+        spec.getAnnotationsBuilder().putLabels(OneOff.LABEL, "web");
+        spec.getReplicatedJobBuilder().setMaxConcurrent(1).setTotalCompletions(1);
+        spec.getTaskBuilder().getRestartBuilder().setCondition(RestartPolicy.RestartCondition.NONE);
+        spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.role==" + role);
+      });
+    }
+    pass(5);
+    electAnother(95);
+    assertThat(view().all(Table.SERVICE)).containsExactly(service("web-run-none"));
+    assertThat(ServiceProblems.of(service("web-run-none"), tasks("web-run-none"), _ -> false)).isEmpty();
+    pass(100);
+    assertThat(view().all(Table.SERVICE)).isEmpty();
+    assertThat(view().all(Table.TASK)).isEmpty();
+    assertThat(lines).isEmpty();
   }
 
   private void behave(TaskBehavior behavior) {

@@ -25,6 +25,7 @@ import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.log.PastTasks;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.node.NetworkLabels;
+import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.placement.NodeRanking;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.release.Release;
@@ -77,6 +78,8 @@ public final class KnownLabels {
           .members(CHECKED).since(Release.FOURTH, MANAGERS).advised().validatedBy(Route::validate),
       service(Door.LABEL, "", "marks the service of the doors").since(Release.FOURTH, NODES),
 
+      service(OneOff.LABEL, "", "marks the job of a [one-off command](../services/one-off.md)")
+          .members(FREE).since(Release.FOURTH, NODES).validatedBy(OneOff::validate),
       setting(ContainerSetting.GPUS, "`all`, `2`, `device=0,1`", "gives it [GPUs](../services/devices.md)").members(CHECKED),
       setting(ContainerSetting.DEVICES, "`/dev/dri`", "gives it [devices](../services/devices.md)").members(CHECKED),
       setting(ContainerSetting.PRIVILEGED, SWITCH, "runs it privileged"),

@@ -18,6 +18,7 @@ import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.platform.PlatformMatch;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.rollout.RolloutPolicy;
@@ -41,7 +42,7 @@ import java.util.stream.Stream;
 public enum NodeRules {
 
   TEAM, PLUGINS, CONSTRAINTS, PLATFORM, NETWORKS, CONTAINER, ENGINE_API, DISK, HOST_ADDRESSES, BUILT_IMAGE, BLUE_GREEN,
-  VOLUME_COPIES, FOLDERS, SECRET_VARIABLES, DOOR, RELEASE, SETTINGS;
+  VOLUME_COPIES, FOLDERS, SECRET_VARIABLES, DOOR, ONE_OFF, RELEASE, SETTINGS;
 
   /** Most nodes meet constraints with these keys, so the others explain more and come first. */
   private static final List<String> USUAL_KEYS = List.of("node.role", "node.platform.");
@@ -91,6 +92,8 @@ public enum NodeRules {
           "no swarmd with a Docker Engine", NodeRules::unpacksFolders));
       // A stock Docker Engine would mount files.
       case SECRET_VARIABLES -> when(labels.containsLabels(SecretVariables.LABEL), () -> swarmd("label " + SecretVariables.LABEL));
+      // And it would start the command although nobody can connect to it.
+      case ONE_OFF -> when(OneOff.is(labels), () -> swarmd("a one-off command"));
       case DOOR -> when(Door.is(labels), () -> swarmd("a door"));
       // An older release would ignore the label.
       case RELEASE -> KnownLabels.neededByNodes(labels).map(label -> NodeRule.of("a newer swarmd for label " + label.name(),

@@ -6,6 +6,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.Problem;
+import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.service.ServiceMode;
@@ -64,7 +65,8 @@ public final class ServiceProblems {
    * @param isDown by the id of a node
    */
   public static Optional<Problem> of(Service service, Collection<Task> tasks, Predicate<String> isDown) {
-    return EffectiveService.isStopped(service.getSpec()) ? Optional.empty()
+    // Whoever runs a one-off command sees how it ends.
+    return EffectiveService.isStopped(service.getSpec()) || OneOff.is(service.getSpec()) ? Optional.empty()
         : new ServiceProblems(EffectiveService.of(service), tasks, isDown).find().map(Problem.Builder::build);
   }
 

@@ -62,6 +62,8 @@ final class NewFeatures {
               + " --label swarmd.schedule.zone=Asia/Tokyo" + TASK,
           "service create --name limitedROUND --mode replicated-job --label swarmd.timeout=1s" + TASK,
           "service create --name variableROUND --replicas 0 --label swarmd.secret-env=WORD=wordROUND" + TASK,
+          "service create --name onceROUND --mode replicated-job --label swarmd.one-off=usedROUND" + TASK,
+          "service run usedROUND -- true",
           "service create --name folderROUND --replicas 0 --label swarmd.unpack=/conf" + TASK)
           .map(command -> new Feature(Release.FOURTH, command))).toList();
 

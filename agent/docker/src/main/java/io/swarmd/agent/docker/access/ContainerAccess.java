@@ -43,6 +43,34 @@ import java.util.regex.Pattern;
  */
 public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> container) implements TaskAccess {
 
+  private static final int PART_BYTES = 32 << 10;
+  private static final int ERROR_OUTPUT = 2;
+  private static final int RESERVED_BYTES = 3;
+
+  @Override
+  public TaskConnection attach(TaskCommand command, Runnable start) throws IOException {
+    InspectContainerResponse made = container.get();
+    String input = Boolean.TRUE.equals(made.getConfig().getStdinOpen()) ? "&stdin=1" : "";
+    SocketConnection connection = new SocketConnection(EngineSocket.begin(engine.address(), EngineCall.newBuilder()
+        .setMethod("POST").setTarget("/containers/" + made.getId() + "/attach?stream=1&stdout=1&stderr=1" + input)
+        .addHeaders(header("Upgrade", "tcp")).addHeaders(header("Content-Length", "0")).build()));
+    try {
+      String status = EngineSocket.head(connection.socket()).lines().findFirst().orElse("");
+      if (!status.matches("HTTP/1\\.1 (101|200) .*")) {
+        throw new IllegalStateException("the Engine does not attach to the container: " + status);
+      }
+      AttachedContainer.start(start);
+      AttachedContainer attached = new AttachedContainer(engine, container.get(), connection);
+      if (command.hasSize()) {
+        attached.resize(command.getSize().getRows(), command.getSize().getColumns());
+      }
+      return attached;
+    } catch (IOException | RuntimeException failure) {
+      connection.close();
+      throw failure;
+    }
+  }
+
   @Override
   public TaskConnection run(TaskCommand command) throws IOException {
     return ContainerCommand.start(engine, container.get().getId(), command);
@@ -71,6 +99,28 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
     return new SocketConnection(EngineSocket.begin(engine.address(), call.toBuilder().setTarget(target).build()));
   }
 
+  /** Splits a stream that contains both outputs in frames. */
+  static void frames(SocketConnection connection, TaskConnection.Listener listener) throws IOException {
+    DataInputStream input = new DataInputStream(Channels.newInputStream(connection.socket()));
+    byte[] part = new byte[PART_BYTES];
+    for (int stream = input.read(); stream >= 0; stream = input.read()) {
+      input.skipNBytes(RESERVED_BYTES);
+      long left = Integer.toUnsignedLong(input.readInt());
+      while (left > 0) {
+        int length = input.read(part, 0, (int) Math.min(left, part.length));
+        if (length < 0) {
+          return;
+        }
+        left -= length;
+        if (stream == ERROR_OUTPUT) {
+          listener.errorOutput(part, length);
+        } else {
+          listener.output(part, length);
+        }
+      }
+    }
+  }
+
   private static EngineHeader header(String name, String value) {
     return EngineHeader.newBuilder().setName(name).setValue(value).build();
   }
@@ -82,9 +132,6 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
   private record ContainerCommand(Engine engine, String id, boolean terminal,
       SocketConnection connection) implements TaskConnection {
 
-    private static final int PART_BYTES = 32 << 10;
-    private static final int ERROR_OUTPUT = 2;
-    private static final int RESERVED_BYTES = 3;
     /** The Engine accepts terminal sizes and knows the exit code only after a short delay, so calls are repeated. */
     private static final int MAX_POLLS = 100;
     private static final int POLL_MILLIS = 20;
@@ -178,35 +225,13 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
       if (terminal) {
         connection.listen(listener);
       } else {
-        frames(listener);
+        frames(connection, listener);
       }
       InspectExecResponse end = shown();
       for (int look = 0; look < MAX_POLLS && end.isRunning() && pause(); look++) {
         end = shown();
       }
       return OptionalInt.of(end.getExitCodeLong() == null ? UNKNOWN_END : end.getExitCodeLong().intValue());
-    }
-
-    /** Splits a stream that contains both outputs in frames. */
-    private void frames(Listener listener) throws IOException {
-      DataInputStream input = new DataInputStream(Channels.newInputStream(connection.socket()));
-      byte[] part = new byte[PART_BYTES];
-      for (int stream = input.read(); stream >= 0; stream = input.read()) {
-        input.skipNBytes(RESERVED_BYTES);
-        long left = Integer.toUnsignedLong(input.readInt());
-        while (left > 0) {
-          int length = input.read(part, 0, (int) Math.min(left, part.length));
-          if (length < 0) {
-            return;
-          }
-          left -= length;
-          if (stream == ERROR_OUTPUT) {
-            listener.errorOutput(part, length);
-          } else {
-            listener.output(part, length);
-          }
-        }
-      }
     }
 
     @Override

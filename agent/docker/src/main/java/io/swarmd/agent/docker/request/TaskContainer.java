@@ -22,6 +22,7 @@ import io.swarmd.api.Task;
 import io.swarmd.model.container.NodeDevices;
 import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.image.RegistryLogin;
+import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.task.ShownTask;
 import io.swarmd.model.task.TaskName;
 import java.io.IOException;
@@ -124,6 +125,10 @@ public record TaskContainer(
     filled(request, fileMounts, volumeMounts);
     ObjectNode json = JSON.valueToTree(request);
     LabelSettings.addTo(json, task);
+    if (OneOff.is(task)) {
+      // The end of the client's input reaches the command, and the output is for the client alone.
+      json.put("StdinOnce", true).withObject("/HostConfig").putObject("LogConfig").put("Type", "none");
+    }
     DeviceRequests.addTo((ObjectNode) json.get("HostConfig"), task, devices);
     // The library does not support driver options of an endpoint.
     networks.stream().limit(1).filter(network -> !network.predefined()).forEach(network -> json
