@@ -52,9 +52,9 @@
     <property name="id" value="print"/>
     <property name="files" value="[\\/](bench|bin|swarmctl|examples|test|test-tools)[\\/]|ManagerLauncher"/>
   </module>
-  <!-- The replicated log and the processes of tasks lie below loop and wait in real time. -->
+  <!-- The replicated log, the processes of tasks and restic lie below loop and wait in real time. -->
   <module name="SuppressionSingleFilter">
     <property name="id" value="sleep"/>
-    <property name="files" value="[\\/](raft-store|agent)[\\/]src[\\/]main[\\/]"/>
+    <property name="files" value="[\\/](raft-store|agent)[\\/]src[\\/]main[\\/]|[\\/]main[\\/].*[\\/]restic[\\/]"/>
   </module>
 </module>

@@ -33,6 +33,7 @@ final class ResticProcess {
 
   private final Restic restic;
   private final ProcessBuilder builder;
+  @SuppressWarnings("JdkObsolete") // one thread writes it while another reads
   private final StringBuffer errors = new StringBuffer();
   /** Whether restic waits for the writer of its input or the reader of its output, and not for the target. */
   private volatile boolean waitsForOthers;
