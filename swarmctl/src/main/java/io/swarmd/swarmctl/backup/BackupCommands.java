@@ -103,7 +103,8 @@ public final class BackupCommands {
       }
       throw failed;
     }
-    in.err().println("Added target " + target.getName() + (created ? " with a new repository." : " with the repository that is there.")
+    in.err().println("Added target " + target.getName()
+        + (created ? " with a new repository." : " with the repository that is there.")
         + (isNew ? " Keep this line outside the swarm. It is shown only now, and no backup can be read without it:" : ""));
     if (isNew) {
       in.out().println(PASSWORD + "=" + target.getPassword());

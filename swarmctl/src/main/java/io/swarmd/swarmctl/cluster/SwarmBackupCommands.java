@@ -28,7 +28,8 @@ import java.util.Set;
 /** The commands for the backups that managers make by themselves (docs/operate/recovery.md). */
 final class SwarmBackupCommands {
 
-  private static final Flag NOW = Flag.toggle("--now", "first make a backup on every manager and in every target, and wait for it");
+  private static final Flag NOW = Flag.toggle("--now",
+      "first make a backup on every manager and in every target, and wait for it");
   private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
   private static final Set<Status.Code> WITHOUT_LEADER = Set.of(Status.Code.UNAVAILABLE, Status.Code.UNKNOWN);
   private static final int LOOKS_WITHOUT_LEADER = 20;

@@ -66,7 +66,8 @@ public final class WebhookCommands {
         Optional.ofNullable(System.console()).filter(console -> in.typesOnTerminal() && console.isTerminal());
     try {
       return url(terminal.isEmpty() ? in.input().readNBytes(MOST_BYTES)
-          : Optional.ofNullable(terminal.get().readPassword("URL: ")).map(String::new).orElse("").getBytes(StandardCharsets.UTF_8));
+          : Optional.ofNullable(terminal.get().readPassword("URL: ")).map(String::new).orElse("")
+          .getBytes(StandardCharsets.UTF_8));
     } catch (IOException | IllegalArgumentException unreadable) {
       throw new CommandException("standard input " + unreadable.getMessage());
     }
@@ -106,6 +107,7 @@ public final class WebhookCommands {
             state.hasLastSent() ? WireTime.instant(state.getLastSent()).truncatedTo(ChronoUnit.SECONDS).toString() : "none")
         .property("Not Sent Yet", Integer.toString(state.getPendingCount())).optional("Error", state.getError())
         .property("Open Problems", Integer.toString(state.getOpenCount())).print(in.out());
-    state.getOpenList().forEach(open -> in.out().println(VisibleText.value("  " + Webhook.subject(open) + ": " + open.getText())));
+    state.getOpenList().forEach(open -> in.out()
+        .println(VisibleText.value("  " + Webhook.subject(open) + ": " + open.getText())));
   }
 }

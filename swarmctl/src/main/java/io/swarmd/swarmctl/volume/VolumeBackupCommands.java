@@ -28,7 +28,8 @@ import java.util.function.Predicate;
 /** The commands that back a volume up and restore it (docs/services/volume-backups.md). */
 final class VolumeBackupCommands {
 
-  private static final Flag TARGET = Flag.text("--target", "backup target, if it is not that of the volume's labels or the only one");
+  private static final Flag TARGET = Flag.text("--target",
+      "backup target, if it is not that of the volume's labels or the only one");
   private static final Flag AT = Flag.text("--at",
       "take the last backup up to this time, such as 2027-01-31T03:00:00Z or 2027-01-31 (UTC), or the one with this ID");
   private static final Flag NODE = Flag.text("--node", "restore on this node, and make it the home");

@@ -72,7 +72,8 @@ class WebhookCallsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"chat.example/hush", "file:///hush", "https://a.test/hush\nhttps://b.test", "https://a.test:70000/hush"})
+  @ValueSource(strings = {"chat.example/hush", "file:///hush", "https://a.test/hush\nhttps://b.test",
+      "https://a.test:70000/hush"})
   void wrongUrlIsRefusedWithoutRepeatingIt(String url) {
     assertThatThrownBy(() -> set(url)).hasMessageStartingWith("INVALID_ARGUMENT: url").hasMessageNotContaining("hush");
     assertThat(get().getReceiver()).isEmpty();

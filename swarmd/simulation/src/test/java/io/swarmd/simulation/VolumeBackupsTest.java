@@ -151,7 +151,8 @@ class VolumeBackupsTest {
     start();
     String old = running().getFirst().getNodeId();
     String next = cluster.workers().stream().map(SimulatedWorker::nodeId).filter(id -> !id.equals(old)).findFirst().orElseThrow();
-    VolumeBackupState restoring = state().toBuilder().setRun(VolumeRun.newBuilder().setId("r").setStep(Step.FETCH).setSnapshot("s")
+    VolumeBackupState restoring = state().toBuilder()
+        .setRun(VolumeRun.newBuilder().setId("r").setStep(Step.FETCH).setSnapshot("s")
         .setSpare("data.before").setNodeId(next).setPlan(VolumeBackupPlan.newBuilder().setTarget("offsite"))).build();
     store().update(tx ->
         tx.update(Table.RESOURCE, VolumeBackup.resource(restoring, tx.get(Table.RESOURCE, VolumeBackup.id("data")))));
@@ -183,7 +184,8 @@ class VolumeBackupsTest {
     for (SimulatedWorker worker : cluster.workers()) {
       worker.machine().behavior(TaskBehavior.CALM);
       NodeDescription.Builder machine = worker.machine().describe().join().toBuilder();
-      machine.getEngineBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "simulated").putLabels(VolumeBackup.RESTIC_LABEL, "true");
+      machine.getEngineBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "simulated")
+          .putLabels(VolumeBackup.RESTIC_LABEL, "true");
       worker.changeHardware(machine.build());
     }
     cluster.start();

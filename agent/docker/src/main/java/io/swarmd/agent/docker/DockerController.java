@@ -519,7 +519,8 @@ final class DockerController implements TaskController {
         }
       }
       Container made = find().orElseThrow(() -> new IllegalStateException("container " + wanted.name() + " was removed"));
-      if (made.isOfTask(wanted.task().getId()) && image.id().filter(id -> !id.equals(made.inspected().getImageId())).isPresent()) {
+      if (made.isOfTask(wanted.task().getId()) && image.id().filter(id -> !id.equals(made.inspected().getImageId()))
+          .isPresent()) {
         context.remove(made.id());
         pull.repeat();
         throw new TemporaryFailure("another image was given the name " + image.name() + " meanwhile");

@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
 final class ResticProcess {
 
   /**
-   * Passes the input on. restic takes the end of a pipe for the end of the data, and would save half a dump if swarmd were killed.
+   * Passes the input on. restic takes the end of a pipe for the end of the data, and would save half a dump if swarmd were
+   * killed.
    * So the shell kills it first, unless swarmd has written to the file $0 that all is there.
    */
   private static final String GUARD = "read -r pid || exit; cat && test -s \"$0\" || kill -KILL \"$pid\"";
@@ -56,7 +57,8 @@ final class ResticProcess {
       pipe.flush();
       Thread listener = Thread.ofPlatform().daemon().name("restic-errors").start(() -> listen(process));
       Thread.ofVirtual().name("restic-watch").start(() -> watch(process));
-      input.ifPresent(source -> Thread.ofPlatform().daemon().name("restic-input").start(() -> feed(source, pipe, whole, process)));
+      input.ifPresent(source -> Thread.ofPlatform().daemon().name("restic-input")
+          .start(() -> feed(source, pipe, whole, process)));
       copy(process.getInputStream(), output);
       listener.join();
       requireSuccess(process.waitFor());

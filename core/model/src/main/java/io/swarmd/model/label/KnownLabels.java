@@ -157,7 +157,8 @@ public final class KnownLabels {
 
       new Label(VolumeNames.LABEL, Target.VOLUME, SWITCH,
           "`false` gives a local volume no [home](../services/local-volumes.md): its tasks start on any node"),
-      new Label(BackupLabels.SCHEDULE, Target.VOLUME, "`0 3 * * *`", "[backs it up](../services/volume-backups.md) at these times"),
+      new Label(BackupLabels.SCHEDULE, Target.VOLUME, "`0 3 * * *`",
+          "[backs it up](../services/volume-backups.md) at these times"),
       new Label(BackupLabels.TO, Target.VOLUME, "`offsite`", "the target of its backups"),
       new Label(BackupLabels.KEEP, Target.VOLUME, "`7d,4w`, `10`", "which of its backups stay"),
       new Label(BackupLabels.HOW, Target.VOLUME, "`stop`, `live`, `pg_dumpall -U postgres`", "how it is saved"),

@@ -98,7 +98,8 @@ final class Runs {
     String volume = state.getVolume();
     Optional<Resource> stored = view.get(Table.RESOURCE, VolumeHome.id(volume));
     Optional<VolumeHome> before = stored.flatMap(VolumeHome::of);
-    BackedUpVolumes.home(volume, view).filter(old -> !old.getId().equals(node.getId())).ifPresent(old -> state.addReplacedBuilder()
+    BackedUpVolumes.home(volume, view).filter(old -> !old.getId().equals(node.getId()))
+        .ifPresent(old -> state.addReplacedBuilder()
         .setNodeId(old.getId()).setVolume(volume).setUntil(WireTime.timestamp(now.plus(KEPT))).setAway(NodeFitness.down(old)));
     // It is other data now, so no copy from a move may count as an older one of it.
     VolumeHome home = before.map(old -> old.forgotten(stored.get())).orElse(VolumeHome.undecided(volume)).on(node);

@@ -49,7 +49,9 @@ record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
             .isPresent());
   }
 
-  /** A restart policy could take the stop for the end of a slot. There no task speaks for the slot, so it is filled as a new one. */
+  /**
+   * A restart policy could take the stop for the end of a slot. There no task speaks for the slot, so it is filled as a new one.
+   */
   List<Unit.Write> stop() {
     List<Task> silenced = tasks.stream().filter(task -> TaskStates.wanted(task) && !task.hasJobIteration() && mayBeLast(task))
         .flatMap(task -> view.find(Index.TASK_BY_SERVICE, task.getServiceId()).stream()
@@ -69,7 +71,9 @@ record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
     return view.get(Table.SERVICE, task.getServiceId());
   }
 
-  /** The task for a dump command: one that writes the volume, if there is one. A member's command gets no more than members may. */
+  /**
+   * The task for a dump command: one that writes the volume, if there is one. A member's command gets no more than members may.
+   */
   Optional<Task> forDump() {
     return tasks.stream().filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING
             && !task.hasJobIteration() && service(task).filter(service -> mayRunIn(task, service)).isPresent())

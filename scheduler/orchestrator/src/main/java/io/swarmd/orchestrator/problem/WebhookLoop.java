@@ -188,7 +188,8 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
           view.find(Index.TASK_BY_SERVICE, key.id()), id -> view.get(Table.NODE, id).map(NodeFitness::down).orElse(true)))
           .stream().toList(), now);
       case VOLUME -> note(key, view.get(Table.VOLUME, key.id())
-          .flatMap(volume -> ProblemRules.ofVolume(volume, id -> NodeName.of(view.get(Table.NODE, id), id))).stream().toList(), now);
+          .flatMap(volume -> ProblemRules.ofVolume(volume, id -> NodeName.of(view.get(Table.NODE, id), id))).stream().toList(),
+          now);
       case SWARM -> {
         note(key, ofSwarm(view, now), now);
         enqueueAt(SWARM, now.plus(SWARM_PERIOD));

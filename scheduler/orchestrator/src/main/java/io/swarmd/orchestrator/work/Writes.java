@@ -75,7 +75,8 @@ public final class Writes {
   public static boolean asksTheSame(Service before, Service after) {
     Service one = EffectiveService.of(before);
     Service other = EffectiveService.of(after);
-    return one.getWaitsForOthers() == other.getWaitsForOthers() && one.getSpecVersion().equals(other.getSpecVersion()) && one.getSpec().equals(other.getSpec())
+    return one.getWaitsForOthers() == other.getWaitsForOthers() && one.getSpecVersion().equals(other.getSpecVersion())
+        && one.getSpec().equals(other.getSpec())
         && one.getJobStatus().getJobIteration().equals(other.getJobStatus().getJobIteration())
         && one.getRollout().equals(other.getRollout()) && TimeLimit.isExceeded(one) == TimeLimit.isExceeded(other);
   }

@@ -143,7 +143,8 @@ public final class Secrets {
         RouteUse.checkSecret(tx, next);
         checkVariables(tx, stored, asked);
         return UpdateSecretResponse.newBuilder()
-            .setSecret(withoutData(VERSIONS.replace(tx, changed.build(), next.toBuilder().setInternal(stored.getInternal()).build())))
+            .setSecret(withoutData(VERSIONS.replace(tx, changed.build(), next.toBuilder().setInternal(stored.getInternal())
+            .build())))
             .build();
       }
       changed.getSpecBuilder().getAnnotationsBuilder().clearLabels().putAllLabels(

@@ -83,7 +83,9 @@ public record Managers(Supplier<Channel> channel) {
     return TaskConnectionsGrpc.newBlockingV2Stub(channel.get());
   }
 
-  /** Images of nodes. The deadline is long, as a node may have to save an image first. Only managers of swarmd have this service. */
+  /**
+   * Images of nodes. The deadline is long, as a node may have to save an image first. Only managers of swarmd have this service.
+   */
   public ImagesGrpc.ImagesBlockingStub images() {
     return ImagesGrpc.newBlockingStub(channel.get()).withDeadlineAfter(IMAGE_MINUTES, TimeUnit.MINUTES)
         .withMaxInboundMessageSize(Integer.MAX_VALUE);

@@ -214,7 +214,8 @@ class VolumeBackupsSoakTest {
   private void newSwarmNeedsOnlyTheTarget(long rows) throws Exception {
     assertThat(swarmctl("backup", "target", "rm", "-f", "offsite").orFail()).contains("offsite");
     await().atMost(LONG).until(() -> swarmctl("volume", "ls", "--local").text().contains("the admins have no target offsite"));
-    machines.nodes().forEach(node -> assertThat(node.log()).content().doesNotContain("the-secret", keys.strip().split("WORD=")[1]));
+    machines.nodes().forEach(node -> assertThat(node.log()).content()
+        .doesNotContain("the-secret", keys.strip().split("WORD=")[1]));
     weed.stop();
     client("cp -a s3 saved").orFail();
     machines.close();

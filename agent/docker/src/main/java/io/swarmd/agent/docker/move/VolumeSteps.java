@@ -65,7 +65,8 @@ public final class VolumeSteps {
   }
 
   public VolumeStepAnswer answer(VolumeStepCall call) throws IOException {
-    Begun step = steps.compute(call.getVolume(), (_, last) -> last != null && last.run().equals(call.getRun()) ? last : begin(call));
+    Begun step = steps.compute(call.getVolume(), (_, last) -> last != null && last.run().equals(call.getRun()) ? last
+        : begin(call));
     try {
       return VolumeStepAnswer.newBuilder().setError(step.error().get(ANSWER_SECONDS, TimeUnit.SECONDS)).setDone(true).build();
     } catch (TimeoutException goesOn) {
@@ -219,7 +220,8 @@ public final class VolumeSteps {
 
     @Override
     public void errorOutput(byte[] bytes, int length) {
-      errors.append(new String(bytes, 0, length, StandardCharsets.UTF_8)).delete(0, Math.max(0, errors.length() - KEPT_CHARACTERS));
+      errors.append(new String(bytes, 0, length, StandardCharsets.UTF_8))
+          .delete(0, Math.max(0, errors.length() - KEPT_CHARACTERS));
     }
   }
 
