@@ -84,7 +84,7 @@ class WireContractTest {
         PACKAGE + "CreateServiceRequest.check_cluster", PACKAGE + "UpdateServiceRequest.check_cluster",
         PACKAGE + "CreateServiceResponse.advice", PACKAGE + "UpdateServiceResponse.advice",
         PACKAGE + "UpdateServiceRequest.rollback_to",
-        PACKAGE + "Service.scheduled_runs",
+        PACKAGE + "Service.scheduled_runs", PACKAGE + "Service.limited_run",
         PACKAGE + "Service.rollout", PACKAGE + "Task.task_set",
         PACKAGE + "Task.copy_from_node_id", PACKAGE + "Task.copy_mounts", PACKAGE + "Cluster.user_ca",
         PACKAGE + "LogContext.task_name", PACKAGE + "SubscribeLogsRequest.past", PACKAGE + "SubscriptionMessage.past",
