@@ -113,7 +113,8 @@ class SecretVariablesTest {
     Secret secret = secret("password", "hush");
     create("PW=password");
     control.refused(Code.INVALID_ARGUMENT,
-        "service shop_db: " + WRONG + "secret password is larger than 127 KiB, so it cannot be the variable PW: give it as a file",
+        "service shop_db: " + WRONG + "secret password is larger than 127 KiB, so it cannot be the variable PW: "
+            + "give it as a file",
         stub -> stub.updateSecret(change(secret, "x".repeat(128 << 10))));
   }
 

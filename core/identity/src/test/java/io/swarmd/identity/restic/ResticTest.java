@@ -40,7 +40,8 @@ class ResticTest {
 
   @Test
   void onlyAFileThatIsRefusedOftenAndForLongEndsTheRun() {
-    String line = "Save(<data/%s>) returned error, retrying after 552.330144ms: client.PutObject: We encountered an internal error";
+    String line = "Save(<data/%s>) returned error, retrying after 552.330144ms: "
+        + "client.PutObject: We encountered an internal error";
     ResticProcess.Refusals refusals = new ResticProcess.Refusals(Duration.ofSeconds(60));
     for (int second : List.of(0, 1, 2, 59)) {
       assertThat(refusals.lasting(line.formatted("6c9710b28d"), Duration.ofSeconds(second))).isEmpty();

@@ -164,7 +164,8 @@ public final class KnownLabels {
       new Label(BackupLabels.HOW, Target.VOLUME, "`stop`, `live`, `pg_dumpall -U postgres`", "how it is saved"),
       new Label(RELAY, Target.NODE, SWITCH, "forwards encrypted traffic between nodes that cannot reach each other"),
       new Label(PruneRecord.LABEL, Target.NODE, SWITCH,
-          "`false` keeps [old images](../services/images.md#when-a-disk-fills) when its disk fills; on the cluster, for all nodes"),
+          "`false` keeps [old images](../services/images.md#when-a-disk-fills) when its disk fills; on the cluster, "
+              + "for all nodes"),
       new Label(RegistryLogin.LABEL, Target.SECRET, "`ghcr.io`", "makes the secret the swarm's login for this registry"),
 
       new Label(TargetSecrets.LABEL, Target.SECRET, "", "marks the internal secret of a backup target"),

@@ -30,8 +30,7 @@ import java.util.Set;
 
 /**
  * A one-off command is a temporary job with one task, made from the spec of another service (dispatch sheet, 12.9). Its
- * node starts
- * it when a client has connected, and ends it when the client has gone. Pure.
+ * node starts it when a client has connected, and ends it when the client has gone. Pure.
  */
 public final class OneOff {
 
