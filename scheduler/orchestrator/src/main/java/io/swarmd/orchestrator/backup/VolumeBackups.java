@@ -47,9 +47,8 @@ import org.slf4j.LoggerFactory;
  * Backs volumes up and restores them (docs/services/volume-backups.md). The keys are names of volumes.
  *
  * <p>A step is stored before a node is asked for it, and a node takes the same request again as a question. So a new leader
- * goes on
- * where the last one was. No service is changed: tasks are asked to stop, and the scheduler holds their successors back while the
- * stored step says so.
+ * goes on where the last one was. No service is changed: tasks are asked to stop, and the scheduler holds their successors back
+ * while the stored step says so.
  */
 public final class VolumeBackups extends Reconciler<String> {
 
