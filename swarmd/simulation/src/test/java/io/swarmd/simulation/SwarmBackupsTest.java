@@ -30,6 +30,7 @@ class SwarmBackupsTest {
 
   SwarmBackupsTest() {
     cluster.network().conditions(Conditions.GOOD);
+    cluster.backups().turnOn();
     cluster.start();
     // Heartbeats are most of the events of a day.
     store().update(tx -> {
@@ -41,7 +42,7 @@ class SwarmBackupsTest {
   }
 
   @Test
-  void everyPlaceGetsTwoADayWhoeverLeads() {
+  void everyPlaceGetsTwoADayUnderAnyLeader() {
     pass(Duration.ofHours(5));
     String key = key();
     changeLeader();

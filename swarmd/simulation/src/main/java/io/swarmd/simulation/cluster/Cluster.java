@@ -95,7 +95,7 @@ public class Cluster implements Managers {
       String place = SimulatedManager.place(i);
       managers.add(new SimulatedManager(
           environment, group, i, members, (node, call) -> callDriver(place, node, call), acme, images.from(place),
-          backups.from(place), observer));
+          () -> backups.from(place), observer));
     }
   }
 

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * A simulated manager: its store over the simulated log, the leader's components and the control API. It can crash and restart.
@@ -44,7 +45,7 @@ public final class SimulatedManager {
   private final DriverControllers drivers;
   private final HostAuthorities hosts;
   private final ImagesOnNodes images;
-  private final BackupKeepers keepers;
+  private final Supplier<BackupKeepers> keepers;
   private final Observer observer;
   private Duration clockShift = Duration.ZERO;
   private BackupNodes volumes = BackupNodes.NONE;
@@ -55,7 +56,8 @@ public final class SimulatedManager {
       NetworkFeed networks, NodeCertificateService certificates, UsageTracker usage) {}
 
   SimulatedManager(SimulatedEnvironment machine, SimulatedGroup group, int member, ManagerGroup members,
-      DriverControllers drivers, HostAuthorities hosts, ImagesOnNodes images, BackupKeepers keepers, Observer observer) {
+      DriverControllers drivers, HostAuthorities hosts, ImagesOnNodes images, Supplier<BackupKeepers> keepers,
+      Observer observer) {
     this.machine = machine;
     this.group = group;
     this.member = member;
@@ -88,7 +90,7 @@ public final class SimulatedManager {
     LocalStore store = LocalStore.start(process, group.log(member), Metrics.NONE);
     UsageTracker usage = new UsageTracker(process, store);
     Leadership leadership = new Leadership(process, store, members, place(),
-        drivers, hosts, images, keepers, volumes, usage, observer);
+        drivers, hosts, images, keepers.get(), volumes, usage, observer);
     ControlService control =
         new ControlService(process, observer.storeOf("control-api", store), members, Runnable::run);
     NetworkFeed networks = new NetworkFeed(process, store, NetworkLimits.standard());

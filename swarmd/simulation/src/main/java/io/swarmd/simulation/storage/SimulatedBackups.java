@@ -28,6 +28,7 @@ public final class SimulatedBackups {
   private final Network network;
   private final Map<String, List<KeptBackup>> places = new TreeMap<>();
   private final Set<String> failing = new TreeSet<>();
+  private boolean on;
 
   public SimulatedBackups(Environment environment, Network network) {
     this.environment = environment;
@@ -47,6 +48,9 @@ public final class SimulatedBackups {
 
   /** How a leader reaches the managers. */
   public BackupKeepers from(String leader) {
+    if (!on) {
+      return BackupKeepers.NONE;
+    }
     return (manager, target) -> {
       CompletableFuture<KeptBackups> answer =
           network.call(leader, manager.nodeId(), () -> keep(target.isEmpty() ? manager.nodeId() : target));
@@ -68,5 +72,10 @@ public final class SimulatedBackups {
           .addAllBackups(all.subList(Math.max(0, all.size() - SwarmBackupRecord.KEPT), all.size())).build());
     });
     return answer;
+  }
+
+  /** Call this before managers start. Without it they make no backups, so that a quiet swarm can be checked to write nothing. */
+  public void turnOn() {
+    on = true;
   }
 }
