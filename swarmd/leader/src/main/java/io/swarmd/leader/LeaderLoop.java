@@ -15,7 +15,6 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Metrics;
 import io.swarmd.membership.machine.CoLocatedEngines;
-import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.release.Need;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.rollout.RequestCounts;
@@ -53,6 +52,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.control.ControlLoopRunner;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.problem.HiddenProblems;
+import io.swarmd.store.problem.WebhookSender;
 import io.swarmd.store.release.UpgradeGate;
 import io.swarmd.volumes.DriverControllers;
 import io.swarmd.volumes.VolumeLoop;
@@ -102,7 +102,7 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
       ExternalAuthorities authorities, AllocatorSettings allocation, DriverControllers drivers, TaskCommands commands,
       TaskUse use, RequestCounts requests, HostAuthorities hosts, ImagesOnNodes images, BackupKeepers keepers,
       BackupNodes volumes,
-      Webhook.Sender webhook, HiddenProblems problems) {}
+      WebhookSender webhook, HiddenProblems problems) {}
 
   /**
    * All control loops of the leader. A new one is added here: managers and the simulation run this list.

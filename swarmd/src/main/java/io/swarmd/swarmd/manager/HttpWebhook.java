@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarmd.api.v1.Notice;
 import io.swarmd.api.v1.Problem;
 import io.swarmd.api.v1.WebhookSettings;
-import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.proto.ProviderClient;
+import io.swarmd.store.problem.WebhookSender;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Posts messages in one form that Slack, Discord, Mattermost and ntfy all take. Each ignores what is for the others. */
-record HttpWebhook(Executor workers, Duration timeout) implements Webhook.Sender {
+record HttpWebhook(Executor workers, Duration timeout) implements WebhookSender {
 
   HttpWebhook(Executor workers) {
     this(workers, Duration.ofSeconds(10));

@@ -9,7 +9,6 @@ import io.swarmd.model.secret.InternalSecrets;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /** What managers store for the webhook, and the text of its messages. Pure. */
@@ -21,19 +20,6 @@ public final class Webhook {
 
   /** Discord takes 2,000 characters, and ntfy 4,096 bytes. */
   private static final int MOST_BYTES = 1800;
-
-  /** Sends messages to the receiver. */
-  @FunctionalInterface
-  public interface Sender {
-
-    /**
-     * Does not block, and ends within a time limit.
-     *
-     * @param notices what the text is about; none for a test
-     * @return why the receiver has not taken it, without the URL; empty if it has
-     */
-    CompletableFuture<Optional<String>> send(WebhookSettings to, String text, List<Notice> notices);
-  }
 
   private Webhook() {}
 

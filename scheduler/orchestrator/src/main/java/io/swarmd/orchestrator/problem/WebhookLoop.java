@@ -25,6 +25,7 @@ import io.swarmd.store.Unit;
 import io.swarmd.store.control.Reconciler;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.problem.HiddenProblems;
+import io.swarmd.store.problem.WebhookSender;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -75,7 +76,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
 
   private record Answer(WebhookSettings to, long lastNumber, Optional<String> error) {}
 
-  private final Webhook.Sender sender;
+  private final WebhookSender sender;
   private final ManagerGroup managers;
   private final HiddenProblems hidden;
   private final Queue<Answer> answers = new ConcurrentLinkedQueue<>();
@@ -89,7 +90,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
   private Instant nextSend = Instant.MIN;
   private Duration retry = FIRST_RETRY;
 
-  public WebhookLoop(Webhook.Sender sender, ManagerGroup managers, HiddenProblems hidden) {
+  public WebhookLoop(WebhookSender sender, ManagerGroup managers, HiddenProblems hidden) {
     this.sender = sender;
     this.managers = managers;
     this.hidden = hidden;

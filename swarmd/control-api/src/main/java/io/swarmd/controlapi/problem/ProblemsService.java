@@ -25,6 +25,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.problem.HiddenProblems;
+import io.swarmd.store.problem.WebhookSender;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
@@ -44,10 +45,10 @@ public final class ProblemsService extends ProblemsGrpc.ProblemsImplBase {
   private final Calls calls;
   private final Store store;
   private final HiddenProblems hidden;
-  private final Webhook.Sender sender;
+  private final WebhookSender sender;
 
   public ProblemsService(Environment environment, Store store, ManagerGroup managers, Executor workers, HiddenProblems hidden,
-      Webhook.Sender sender) {
+      WebhookSender sender) {
     this.environment = environment;
     this.calls = new Calls(environment, store, managers, workers);
     this.store = store;
