@@ -1,6 +1,7 @@
 package io.swarmd.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.EngineImage;
@@ -57,7 +58,9 @@ class SecretsOnEnginesTest {
         .contains("secret 'password' is in use by the following service: knowing");
 
     swarm.remove("knowing");
-    assertThat(engine.docker("inspect", container).succeeded()).as("its files went with it").isFalse();
+    // An Engine removes the container only after it has heard that the task is gone.
+    await().atMost(Swarm.PATIENCE).untilAsserted(() ->
+        assertThat(engine.docker("inspect", container).succeeded()).as("its files went with it").isFalse());
     swarmctl.shows("secret", "rm", "password");
     swarmctl.shows("config", "rm", "greeting");
   }
