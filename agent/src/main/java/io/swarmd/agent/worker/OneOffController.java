@@ -38,7 +38,7 @@ final class OneOffController extends ForwardingController {
   OneOffController(TaskController controller, EventLoop loop) {
     super(controller);
     this.loop = loop;
-    // No failure is temporary: the client is told at once.
+    // Nothing is retried: the client gets each failure at once.
     this.started = called.thenComposeAsync(_ -> controller.start(), loop).exceptionallyCompose(failure ->
         CompletableFuture.failedFuture(FailureCause.of(failure) instanceof IllegalArgumentException wrong ? wrong
             : new IllegalStateException(StatusRules.text(failure))));

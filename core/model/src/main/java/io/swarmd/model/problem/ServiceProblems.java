@@ -65,7 +65,7 @@ public final class ServiceProblems {
    * @param isDown by the id of a node
    */
   public static Optional<Problem> of(Service service, Collection<Task> tasks, Predicate<String> isDown) {
-    // Whoever runs a one-off command sees how it ends.
+    // The user who runs a one-off command sees its result.
     return EffectiveService.isStopped(service.getSpec()) || OneOff.is(service.getSpec()) ? Optional.empty()
         : new ServiceProblems(EffectiveService.of(service), tasks, isDown).find().map(Problem.Builder::build);
   }
