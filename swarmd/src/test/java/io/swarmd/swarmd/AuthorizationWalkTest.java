@@ -89,6 +89,7 @@ class AuthorizationWalkTest {
       Map.entry("swarmd.v1.ConnectionRequests/Ask", Access.MANAGERS),
       Map.entry("swarmd.v1.ImageSources", Access.WORKERS_TOO),
       Map.entry("swarmd.v1.VolumeMoves", Access.WORKERS_TOO),
+      Map.entry("swarmd.v1.TargetFolders", Access.WORKERS_TOO),
       Map.entry("swarmd.v1.LocalVolumes", Access.MANAGERS),
       Map.entry("swarmd.v1.VolumeHomes", Access.MANAGERS),
       Map.entry("swarmd.v1.VolumeBackups", Access.MANAGERS),

@@ -64,7 +64,7 @@ public final class BackupCommands {
         Group.of("target", "The places that backups go to",
             Command.of("add", "Add a target, and create its restic repository if there is none", "<name> <repository>", words -> {
               if (words.size() != 2) {
-                throw new UsageException("add command takes a name and a repository, such as s3:HOST/BUCKET");
+                throw new UsageException("add command takes a name and a repository, such as s3:HOST/BUCKET or node:NODE:/FOLDER");
               }
             }, List.of(KEYS), BackupCommands::add),
             Command.of("ls", "List targets", "", ArgumentRule.none("ls command takes no arguments"), TARGETS.flags(),

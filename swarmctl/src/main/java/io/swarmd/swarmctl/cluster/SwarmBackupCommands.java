@@ -11,6 +11,7 @@ import io.swarmd.api.v1.ListSwarmBackupsRequest;
 import io.swarmd.api.v1.RequestSwarmBackupRequest;
 import io.swarmd.api.v1.SwarmBackupState;
 import io.swarmd.model.backup.SwarmBackupRecord;
+import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.release.Need;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
@@ -23,6 +24,7 @@ import io.swarmd.swarmctl.lookup.Lookup;
 import io.swarmd.swarmctl.service.LeaderRelease;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** The commands for the backups that managers make by themselves (docs/operate/recovery.md). */
@@ -108,8 +110,9 @@ final class SwarmBackupCommands {
     line(in, "RESTORE_KEY", keys.getRestoreKey());
     line(in, "UNLOCK_KEY", UnlockKey.key(in));
     for (BackupTarget target : targets) {
-      in.out().println("# target " + target.getName());
-      line(in, "RESTIC_REPOSITORY", target.getRepository());
+      Optional<TargetSecrets.Folder> folder = TargetSecrets.folder(target);
+      in.out().println("# target " + target.getName() + folder.map(its -> ", on node " + its.node()).orElse(""));
+      line(in, "RESTIC_REPOSITORY", folder.map(TargetSecrets.Folder::path).orElse(target.getRepository()));
       line(in, "RESTIC_PASSWORD", target.getPassword());
       line(in, "AWS_ACCESS_KEY_ID", target.getAccessKeyId());
       line(in, "AWS_SECRET_ACCESS_KEY", target.getSecretAccessKey());

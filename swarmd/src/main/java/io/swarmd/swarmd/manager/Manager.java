@@ -20,6 +20,7 @@ import io.swarmd.controlapi.forward.LeaderChannels;
 import io.swarmd.controlapi.forward.LeaderProxy;
 import io.swarmd.controlapi.forward.Port;
 import io.swarmd.controlapi.health.HealthService;
+import io.swarmd.dispatcher.backup.TargetFoldersService;
 import io.swarmd.dispatcher.connection.ConnectionLimits;
 import io.swarmd.dispatcher.connection.ConnectionRequestsService;
 import io.swarmd.dispatcher.connection.NodeCalls;
@@ -139,11 +140,12 @@ public final class Manager implements AutoCloseable {
           LocalStore.start(environment, new WatchedLog(raft.log(), settings.failed()), metrics, StoreLimits.DEFAULT, audit));
       raft.timeSnapshots(took -> metrics.time("swarm_raft_snapshot_latency_seconds", took));
       raft.group().onChange(() -> links.keepOnly(raft.group().members()));
-      parts = undo.keep(new ManagerParts(environment, loops, metrics, store, raft.group(),
-          raft.log()::readBarrier, settings.self()));
       connections = undo.keep(
           new ConnectionParts(environment, loops, store, raft.group(), settings.controlSocket()));
-      parts.keepBackupsBy(new BackupKeeper(settings.directory().path().resolve("backups"), Restic::new));
+      Restic.Folders folders = connections.folders::call;
+      parts = undo.keep(new ManagerParts(environment, loops, metrics, store, raft.group(), raft.log()::readBarrier,
+          settings.self(), new ManagerParts.Backups(Optional.of(
+              new BackupKeeper(settings.directory().path().resolve("backups"), target -> new Restic(target, folders))), folders)));
       auditServices = List.of(new AuditService(store, audit), new ReportService(loops, store));
       volumeServices = parts.volumeServices(new NodeVolumeCalls(connections.rpc)::ask);
       audited = new AuditedCalls(store, AuditReporter.to(connections.leader));
@@ -361,6 +363,7 @@ public final class Manager implements AutoCloseable {
     private final AtomicReference<Optional<ImageFinder>> imageFinder = new AtomicReference<>(Optional.empty());
     private final ImagesService images;
     private final VolumeMovesService moves;
+    private final TargetFoldersService folders;
 
     /** @param lasting environment for parts that live as long as the manager */
     ConnectionParts(Environment environment, Environment lasting, Store store, ManagerGroup group, Path controlSocket) {
@@ -370,12 +373,13 @@ public final class Manager implements AutoCloseable {
       this.rpc = connections.rpc();
       this.images = new ImagesService(store, rpc);
       this.moves = new VolumeMovesService(store, rpc);
+      this.folders = new TargetFoldersService(store, rpc);
     }
 
     /** The services of both the remote port and the control socket. */
     List<BindableService> services() {
       return List.of(connections, new ConnectionRequestsService(nodeCalls::get, Thread::startVirtualThread),
-          images, moves, new ImageSourcesService(imageFinder::get));
+          images, moves, folders, new ImageSourcesService(imageFinder::get));
     }
 
     /** Calls the controller of a CSI plugin on a node (dispatch sheet, 12.6). A failure of the plugin is an answer. */

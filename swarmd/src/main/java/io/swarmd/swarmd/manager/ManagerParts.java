@@ -38,6 +38,7 @@ import io.swarmd.dispatcher.service.DispatcherService;
 import io.swarmd.dispatcher.usage.UsageServices;
 import io.swarmd.dispatcher.usage.UsageTracker;
 import io.swarmd.identity.external.CfsslAuthorities;
+import io.swarmd.identity.restic.Restic;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.identity.transport.NodeChannels;
@@ -90,6 +91,16 @@ final class ManagerParts implements AutoCloseable {
   record Self(NodeIdentity identity, HostAndPort advertised, AllocatorSettings allocation, Duration lateRenewal,
       SecretProvider secretDrivers) {}
 
+  /**
+   * Where this manager can keep backups.
+   *
+   * @param keeper empty without a state directory
+   */
+  record Backups(Optional<BackupKeeper> keeper, Restic.Folders folders) {
+
+    static final Backups NONE = new Backups(Optional.empty(), Restic.Folders.NONE);
+  }
+
   private final Environment environment;
   private final Environment lasting;
   private final Metrics metrics;
@@ -108,7 +119,9 @@ final class ManagerParts implements AutoCloseable {
   private final UsageTracker usage;
   /** For loops that one change wakes together: they share a thread while they have little to do. */
   private final Environment together;
-  private Optional<BackupKeeper> keeper = Optional.empty();
+  private final Backups backups;
+  private final HttpWebhook webhook = new HttpWebhook(workers);
+  private final HiddenProblems hiddenProblems;
 
   /**
    * The parts of one manager.
@@ -117,7 +130,7 @@ final class ManagerParts implements AutoCloseable {
    * @param barrier done when all that was committed before is in the store
    */
   ManagerParts(Environment environment, Environment lasting, Metrics metrics, Store store, ManagerGroup group,
-      Supplier<CompletableFuture<Void>> barrier, Self self) {
+      Supplier<CompletableFuture<Void>> barrier, Self self, Backups backups) {
     this.environment = environment;
     this.lasting = lasting;
     this.metrics = metrics;
@@ -125,6 +138,7 @@ final class ManagerParts implements AutoCloseable {
     this.group = group;
     this.barrier = barrier;
     this.self = self;
+    this.backups = backups;
     this.externals = new CfsslAuthorities(self.identity());
     this.watches = new WatchService(lasting, store);
     this.together = new SharedLoop(lasting, "loops");
@@ -137,6 +151,7 @@ final class ManagerParts implements AutoCloseable {
     });
     this.networks = new NetworkFeed(together, store, NetworkLimits.standard());
     this.usage = new UsageTracker(lasting, store);
+    this.hiddenProblems = new HiddenProblems(usage.doors()::addTo);
     this.membership = new Membership(environment, store, group, new ChannelHealthProbe(
         address -> NodeChannels.toManager(self.identity(), address).build()));
   }
@@ -148,9 +163,9 @@ final class ManagerParts implements AutoCloseable {
         new ControlService(lasting, store, group, workers, externals, waiting::adviseOn, self.secretDrivers()::has),
         new AccessService(lasting, store, group, workers),
         new RoutesService(lasting, store, group, workers, usage.doors()::addTo),
-        new BackupTargetsService(lasting, store, group, workers),
-        new ProblemsService(lasting, store, group, workers, new HiddenProblems(usage.doors()::addTo), new HttpWebhook(workers)),
-        new VolumeBackupsService(lasting, store, group, workers),
+        new BackupTargetsService(lasting, store, group, workers, backups.folders()),
+        new ProblemsService(lasting, store, group, workers, hiddenProblems, webhook),
+        new VolumeBackupsService(lasting, store, group, workers, backups.folders()),
         watches,
         new LoginService(lasting, store, group, workers),
         new ResourceAllocatorService(lasting, store, group, workers),
@@ -166,12 +181,7 @@ final class ManagerParts implements AutoCloseable {
         UsageServices.lists(usage),
         new SwarmBackupsService(lasting, store, group, workers),
         new BackupService(environment, store::view,
-            () -> group.members().stream().map(ManagerGroup.Member::address).toList(), barrier, workers, keeper));
-  }
-
-  /** Call this before {@link #services}. */
-  void keepBackupsBy(BackupKeeper own) {
-    keeper = Optional.of(own);
+            () -> group.members().stream().map(ManagerGroup.Member::address).toList(), barrier, workers, backups.keeper()));
   }
 
   /** The services for local volumes, which both serve too. */
@@ -198,7 +208,7 @@ final class ManagerParts implements AutoCloseable {
     LeaderLoop.Settings settings = new LeaderLoop.Settings(
         new SecureRandom(), KEY_PERIOD, CertificateIssuer.Source.KEY, externals, self.allocation(),
         drivers.whileLeading(store), commands, usage, usage.requests(), new AcmeAuthorities(), images, keepers, volumes,
-        new HttpWebhook(workers), new HiddenProblems(usage.doors()::addTo));
+        webhook, hiddenProblems);
     for (LeaderLoop loop : LeaderLoop.all(environment, together, group, settings)) {
       parts.add(new Leadership.Part(loop.name(), term -> loop.start(store, term, metrics)::run));
     }

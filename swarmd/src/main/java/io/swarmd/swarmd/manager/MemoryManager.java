@@ -78,7 +78,7 @@ public final class MemoryManager implements AutoCloseable {
       store = undo.keep(LocalStore.start(environment, log, Metrics.NONE));
       parts = undo.keep(new ManagerParts(environment, loops, Metrics.NONE, store, place.group(), store::readBarrier,
           new ManagerParts.Self(identity, new HostAndPort("127.0.0.1", 0), AllocatorSettings.DEFAULTS,
-              NodeCertificateService.LATE_RENEWAL, SecretProvider.NONE)));
+              NodeCertificateService.LATE_RENEWAL, SecretProvider.NONE), ManagerParts.Backups.NONE));
       List<Leadership.Part> leading = new ArrayList<>(
           parts.leaderParts(DriverControllers.NONE, TaskCommands.NONE, ImagesOnNodes.NONE,
               BackupKeepers.NONE, BackupNodes.NONE));

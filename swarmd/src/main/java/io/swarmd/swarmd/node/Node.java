@@ -5,6 +5,7 @@ import io.grpc.Channel;
 import io.swarmd.agent.Agent;
 import io.swarmd.agent.AgentSettings;
 import io.swarmd.agent.NodeFeatures;
+import io.swarmd.agent.backup.TargetFolder;
 import io.swarmd.agent.database.RocksLibrary;
 import io.swarmd.agent.database.RocksTaskDatabase;
 import io.swarmd.agent.dispatch.ManagerConnections;
@@ -12,6 +13,7 @@ import io.swarmd.agent.docker.DeferredExecutor;
 import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.api.NodeSpec;
 import io.swarmd.api.NodeTLSInfo;
+import io.swarmd.api.v1.OpenConnection.ToCase;
 import io.swarmd.csi.NodeStorage;
 import io.swarmd.dispatcher.assignment.ClusterLogins;
 import io.swarmd.dockerapi.access.PolicyMarker;
@@ -204,6 +206,8 @@ public final class Node implements AutoCloseable {
     if (!options.hostname.isEmpty()) {
       settings = settings.withHostname(options.hostname);
     }
+    features.handle(ToCase.FOLDER, (request, answer) ->
+        answer.write(TargetFolder.answer(request.getFolder(), environment.now()).toByteArray()));
     features.saveLogsIn(directory.path().resolve("worker").resolve("logs"));
     RocksTaskDatabase tasks = RocksTaskDatabase.open(directory.path().resolve("worker").resolve("tasks"));
     try {

@@ -229,7 +229,7 @@ public final class DockerExecutor implements TaskExecutor {
         volumes -> features.handle(ToCase.VOLUME, (request, answer) -> volumes.send(request.getVolume(), answer)));
     LocalVolumeCalls local = new LocalVolumeCalls(engine, context.moves());
     features.handle(ToCase.LOCAL_VOLUMES, (request, answer) -> local.answer(request.getLocalVolumes()).writeTo(answer));
-    VolumeSteps steps = new VolumeSteps(engine, context.moves());
+    VolumeSteps steps = new VolumeSteps(engine, context.moves(), features.managers());
     features.handle(ToCase.VOLUME_STEP, (request, answer) -> steps.answer(request.getVolumeStep()).writeTo(answer));
     return this;
   }

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.api.v1.FolderAnswer;
+import io.swarmd.api.v1.FolderCall;
 import io.swarmd.model.time.WireTime;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -28,8 +30,9 @@ import java.util.stream.Stream;
  * Runs restic for one target. Calls block and are thread-safe. Their exceptions have messages for users, without keys.
  *
  * @param patience how long restic may move no data, or find the repository locked, before it is given up
+ * @param folders reaches the target if it is a folder of a node
  */
-public record Restic(BackupTarget target, Duration patience) {
+public record Restic(BackupTarget target, Duration patience, Folders folders) {
 
   public static final String MISSING = "restic is not installed";
   /** Tests do not wait for minutes. */
@@ -38,6 +41,17 @@ public record Restic(BackupTarget target, Duration patience) {
   private static final Duration LOCK_PAUSE = Duration.ofSeconds(2);
   /** The daemon's other variables stay away, as they may hold keys that are not the target's. */
   private static final Pattern INHERITED = Pattern.compile("(?i)PATH|TMPDIR|SSL_CERT_(FILE|DIR)|(HTTPS?|NO)_PROXY");
+
+  /** Calls the node that has a target's folder. Blocks. Its exceptions have messages for users. */
+  @FunctionalInterface
+  public interface Folders {
+
+    Folders NONE = (_, _) -> {
+      throw new IOException("this manager cannot call nodes");
+    };
+
+    FolderAnswer call(BackupTarget target, FolderCall call) throws IOException;
+  }
 
   /** Writes what restic is to save. If it throws, no snapshot is made. */
   @FunctionalInterface
@@ -70,8 +84,8 @@ public record Restic(BackupTarget target, Duration patience) {
     }
   }
 
-  public Restic(BackupTarget target) {
-    this(target, PATIENCE);
+  public Restic(BackupTarget target, Folders folders) {
+    this(target, PATIENCE, folders);
   }
 
   public static boolean isInstalled() {

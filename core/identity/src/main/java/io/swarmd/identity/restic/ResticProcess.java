@@ -46,6 +46,23 @@ final class ResticProcess {
   }
 
   void run(Optional<Restic.Input> input, OutputStream output) throws IOException {
+    if (restic.target().getNodeId().isEmpty()) {
+      runGuarded(input, output);
+      return;
+    }
+    try (FolderProxy proxy = new FolderProxy(restic.target(), restic.folders())) {
+      builder.environment().put("RESTIC_REPOSITORY", proxy.repository());
+      try {
+        runGuarded(input, output);
+      } catch (IOException failure) {
+        // No Failure: restic's own text and exit code would mislead.
+        throw proxy.failure().map(why -> new IOException("target " + restic.target().getName() + ": " + why, failure))
+            .orElse(failure);
+      }
+    }
+  }
+
+  private void runGuarded(Optional<Restic.Input> input, OutputStream output) throws IOException {
     Path whole = Files.createTempFile("swarmd-restic", "");
     List<Process> both = List.of();
     try {

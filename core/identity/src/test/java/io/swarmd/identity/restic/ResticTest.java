@@ -25,7 +25,7 @@ class ResticTest {
 
   @Test
   void streamThatBreaksOffIsNoSnapshot(@TempDir Path folder) throws IOException {
-    Restic restic = new Restic(at(folder.toString()));
+    Restic restic = new Restic(at(folder.toString()), Restic.Folders.NONE);
     restic.run("init");
     assertThatThrownBy(() -> restic.save("dump", into -> {
       into.write(new byte[1 << 20]);
@@ -56,7 +56,8 @@ class ResticTest {
   @Test
   void targetThatHangsIsGivenUp() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      Restic restic = new Restic(at("s3:http://127.0.0.1:" + silent.getLocalPort() + "/bucket"), Duration.ofSeconds(1));
+      Restic restic = new Restic(at("s3:http://127.0.0.1:" + silent.getLocalPort() + "/bucket"), Duration.ofSeconds(1),
+          Restic.Folders.NONE);
       assertThatThrownBy(restic::openOrCreate).hasMessage("target offsite did not answer for 1 s");
     }
   }

@@ -6,7 +6,9 @@ import io.swarmd.api.Secret;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.model.secret.InternalSecrets;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The targets of backups, each in an internal secret with a label (docs/services/volume-backups.md). Pure. */
 public final class TargetSecrets {
@@ -20,9 +22,19 @@ public final class TargetSecrets {
   /** No user and password, as the repository is shown. */
   private static final Pattern S3 =
       Pattern.compile("s3:(https?://)?([a-zA-Z0-9][\\w.-]*|\\[[0-9a-fA-F:]+])(:\\d{1,5})?/[a-zA-Z0-9][\\w./-]*");
+  private static final Pattern FOLDER = Pattern.compile("node:([a-zA-Z0-9][\\w.-]*):(/[^\\p{Cc}\\p{Cf}]*)");
   private static final int LONGEST = 1000;
 
+  /** A repository in a folder of a node. The node is named as it was typed. */
+  public record Folder(String node, String path) {}
+
   private TargetSecrets() {}
+
+  /** Empty for a bucket. */
+  public static Optional<Folder> folder(BackupTarget target) {
+    return Optional.of(FOLDER.matcher(target.getRepository())).filter(Matcher::matches)
+        .map(parts -> new Folder(parts.group(1), parts.group(2)));
+  }
 
   public static String id(String name) {
     return PREFIX + name;
@@ -58,8 +70,15 @@ public final class TargetSecrets {
     if (!isName(target.getName())) {
       return Optional.of("name: write up to 64 small letters, digits, '_', '.' and '-'");
     }
-    if (target.getRepository().length() > LONGEST || !S3.matcher(target.getRepository()).matches()) {
-      return Optional.of("repository: write s3:HOST/BUCKET, or s3:http://HOST:PORT/BUCKET/FOLDER, without keys");
+    Optional<Folder> folder = folder(target);
+    if (target.getRepository().length() > LONGEST || (folder.isEmpty() && !S3.matcher(target.getRepository()).matches())) {
+      return Optional.of(target.getRepository().startsWith("node:")
+          ? "repository: write node:NODE:/FOLDER, such as node:w2:/srv/backups"
+          : "repository: write s3:HOST/BUCKET or s3:http://HOST:PORT/BUCKET/FOLDER, without keys, or node:NODE:/FOLDER");
+    }
+    if (folder.isPresent()) {
+      return Stream.of(folder.get().path().split("/")).anyMatch(".."::equals)
+          ? Optional.of("repository: write the folder without '..'") : unfit("RESTIC_PASSWORD", target.getPassword());
     }
     // Without keys restic would look for those of the machine that it runs on.
     return unfit("AWS_ACCESS_KEY_ID", target.getAccessKeyId())

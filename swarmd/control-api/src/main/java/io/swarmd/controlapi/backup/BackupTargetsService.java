@@ -2,6 +2,7 @@ package io.swarmd.controlapi.backup;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.swarmd.api.Node;
 import io.swarmd.api.v1.AddBackupTargetRequest;
 import io.swarmd.api.v1.AddBackupTargetResponse;
 import io.swarmd.api.v1.BackupTarget;
@@ -17,6 +18,9 @@ import io.swarmd.identity.restic.Restic;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.backup.TargetSecrets;
+import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
 import io.swarmd.model.release.Need;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.proto.CallingUser;
@@ -30,6 +34,7 @@ import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.release.UpgradeGate;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -50,6 +55,7 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
   private final Calls calls;
   private final Store store;
   private final Executor workers;
+  private final Restic.Folders folders;
   private final StoredPolicy policy = new StoredPolicy();
 
   /** Work with restic on this manager. */
@@ -59,10 +65,12 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
   }
 
   /** @param workers compute and send the responses, and wait for restic */
-  public BackupTargetsService(Environment environment, Store store, ManagerGroup managers, Executor workers) {
+  public BackupTargetsService(Environment environment, Store store, ManagerGroup managers, Executor workers,
+      Restic.Folders folders) {
     this.calls = new Calls(environment, store, managers, workers);
     this.store = store;
     this.workers = workers;
+    this.folders = folders;
   }
 
   /** Blocks, and turns a failure into a refusal. */
@@ -100,12 +108,17 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
   @Override
   public void addBackupTarget(AddBackupTargetRequest request, StreamObserver<AddBackupTargetResponse> observer) {
     calls.writeAsync(observer, () -> {
-      BackupTarget target = request.getTarget();
-      TargetSecrets.validate(target).ifPresent(problem -> {
+      BackupTarget asked = request.getTarget();
+      TargetSecrets.validate(asked).ifPresent(problem -> {
         throw Refusal.invalidArgument(problem);
       });
-      checkOwn(target.getName());
+      checkOwn(asked.getName());
+      Optional<User> user = CallingUser.current();
+      if (TargetSecrets.folder(asked).isPresent() && !policy.rightsOf(user, store.view()).admin()) {
+        throw Refusal.denied(user.orElseThrow(), "make a folder of a node a backup target: that is for admins");
+      }
       return _ -> {
+        BackupTarget target = withNode(asked, store.view());
         // Also before the repository is created, which cannot be undone.
         checkRoom(target.getName(), store.view());
         return CompletableFuture.supplyAsync(() -> withRestic(() -> open(target)), workers).thenApply(created -> tx -> {
@@ -116,6 +129,27 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
         });
       };
     });
+  }
+
+  /** A folder stays with the node that has the name now. Any machine that joins later could claim that name. */
+  private static BackupTarget withNode(BackupTarget asked, StoreView view) {
+    return TargetSecrets.folder(asked).map(folder -> BackupTarget.newBuilder().setName(asked.getName())
+            .setRepository(asked.getRepository()).setPassword(asked.getPassword()).setNodeId(node(folder.node(), view).getId()))
+        .orElseGet(() -> asked.toBuilder().clearNodeId()).build();
+  }
+
+  private static Node node(String name, StoreView view) {
+    List<Node> named = view.get(Table.NODE, name).map(List::of)
+        .orElseGet(() -> view.all(Table.NODE).stream().filter(node -> NodeName.of(node).equals(name)).toList());
+    List<Node> up = named.stream().filter(node -> !NodeFitness.down(node)).toList();
+    if (up.size() != 1) {
+      throw named.isEmpty() ? Refusal.notFound("node", name) : Refusal.failedPrecondition(up.isEmpty()
+          ? "node " + name + " is down" : "several nodes are called " + name + ": write the id of one");
+    }
+    if (NetworkCarrier.of(up.getFirst()) == NetworkCarrier.DOCKER_ENGINE) {
+      throw Refusal.failedPrecondition("node " + name + " is a stock Docker Engine: only a node with swarmd can keep backups");
+    }
+    return up.getFirst();
   }
 
   private static void checkRoom(String name, StoreView view) {
@@ -131,9 +165,9 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
     }
   }
 
-  private static boolean open(BackupTarget target) throws IOException {
+  private boolean open(BackupTarget target) throws IOException {
     try {
-      return new Restic(target, PATIENCE).openOrCreate();
+      return new Restic(target, PATIENCE, folders).openOrCreate();
     } catch (Restic.Failure failure) {
       throw !failure.errors().contains("wrong password") ? failure
           : new IOException("there is a repository already, with another password: give that as RESTIC_PASSWORD", failure);

@@ -68,14 +68,17 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   private final Calls calls;
   private final Store store;
   private final Executor workers;
+  private final Restic.Folders folders;
   private final StoredPolicy policy = new StoredPolicy();
 
   /** @param workers compute and send the responses, and wait for restic */
-  public VolumeBackupsService(Environment environment, Store store, ManagerGroup managers, Executor workers) {
+  public VolumeBackupsService(Environment environment, Store store, ManagerGroup managers, Executor workers,
+      Restic.Folders folders) {
     this.environment = environment;
     this.calls = new Calls(environment, store, managers, workers);
     this.store = store;
     this.workers = workers;
+    this.folders = folders;
   }
 
   /** Checks before anything is looked up, so that no error says whether another team has such a volume. */
@@ -183,13 +186,13 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     return node;
   }
 
-  private static List<BackupSnapshot> snapshots(String volume, BackupTarget target) {
-    return BackupTargetsService.withRestic(() ->
-        new Restic(target, BackupTargetsService.PATIENCE).snapshots("--host=" + volume, "--tag=" + VolumeBackup.TAG));
+  private List<BackupSnapshot> snapshots(String volume, BackupTarget target) {
+    return BackupTargetsService.withRestic(() -> new Restic(target, BackupTargetsService.PATIENCE, folders)
+        .snapshots("--host=" + volume, "--tag=" + VolumeBackup.TAG));
   }
 
   /** The repository may also hold the backups of other volumes, and of the swarm. */
-  private static void requireSnapshot(VolumeBackupRequest request, BackupTarget target, boolean dump) {
+  private void requireSnapshot(VolumeBackupRequest request, BackupTarget target, boolean dump) {
     if (snapshots(request.getVolume(), target).stream().noneMatch(snapshot -> snapshot.getId().equals(request.getSnapshot())
         && snapshot.getTagsList().contains(VolumeBackup.DUMP) == dump)) {
       throw Refusal.notFound(dump ? "dump" : "backup", VisibleText.value(request.getSnapshot()));
@@ -225,7 +228,8 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
         BackupTarget target = target(request, store.view());
         requireSnapshot(request, target, true);
         BackupTargetsService.withRestic(() -> {
-          new Restic(target).run(Path.of("/"), reader, List.of("dump", "--no-lock", request.getSnapshot(), VolumeBackup.DUMP));
+          new Restic(target, folders)
+              .run(Path.of("/"), reader, List.of("dump", "--no-lock", request.getSnapshot(), VolumeBackup.DUMP));
           return true;
         });
         observer.onCompleted();

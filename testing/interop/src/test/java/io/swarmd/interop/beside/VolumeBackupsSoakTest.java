@@ -22,6 +22,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -209,6 +210,42 @@ class VolumeBackupsSoakTest {
     assertThat(backups("shop_db")).isEqualTo(before);
     restic("check --no-lock --read-data").orFail();
     report(swarmctl("volume", "backup", "shop_db").orFail());
+  }
+
+  @Test
+  void folderOfANodeOutlivesFailuresAndTheHome() throws Exception {
+    Machine.needPrograms();
+    Tools.need("restic");
+    assumeThat(Path.of(BIN, "pg_amcheck")).exists();
+    engines = new Engines(_ -> List.of("dockerd"));
+    machines = MachineSwarm.start(3, 4, engines);
+    deploy(NEVER, "stop").orFail();
+    awaitRowsAbove(0);
+    Swarmd keeper = machines.nodes().reversed().stream()
+        .filter(node -> node != nodeOf("shop_db") && node != machines.leader()).findFirst().orElseThrow();
+    Function<String, Output> onKeeper = line -> keeper.machine().run("sh", "-c", "cd " + kept + " && " + line);
+    onKeeper.apply("mkdir disk && mount -t tmpfs -o size=300m tmpfs disk").orFail();
+    String password = swarmctl("backup", "target", "add", "offsite", "node:" + keeper.machine().name() + ":" + kept + "/disk")
+        .orFail().lines().filter(line -> line.startsWith("RESTIC_PASSWORD=")).findFirst().orElseThrow();
+    long rows = backupOutlivesTheLeader();
+
+    List<String> before = backups("shop_db");
+    in("shop_db", "head -c 150M /dev/urandom > /data/noise").orFail();
+    onKeeper.apply("fallocate -l $(($(df -B1 --output=avail disk | tail -1) - 10000000)) disk/filler").orFail();
+    assertThat(report(swarmctl("volume", "backup", "shop_db").text())).contains("No space left on device");
+    onKeeper.apply("rm disk/filler").orFail();
+    assertThat(backups("shop_db")).isEqualTo(before);
+    awaitRowsAbove(rows);
+
+    String container = container("shop_db");
+    keeper.kill();
+    assertThat(report(swarmctl("volume", "backup", "shop_db").text())).contains("node " + keeper.machine().name());
+    assertThat(container("shop_db")).as("no task is stopped in vain").isEqualTo(container);
+    keeper.start();
+    machines.awaitReady();
+    report(swarmctl("volume", "backup", "shop_db").orFail());
+    onKeeper.apply(password + " restic -q --no-cache -r disk check --no-lock --read-data").orFail();
+    restoreOutlivesTheHome(rows);
   }
 
   private void newSwarmNeedsOnlyTheTarget(long rows) throws Exception {

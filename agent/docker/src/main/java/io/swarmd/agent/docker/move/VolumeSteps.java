@@ -1,11 +1,16 @@
 package io.swarmd.agent.docker.move;
 
+import io.grpc.StatusRuntimeException;
 import io.swarmd.agent.access.TaskConnection;
+import io.swarmd.agent.dispatch.ManagerRpc;
 import io.swarmd.agent.docker.access.ContainerAccess;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.move.EngineVolumes.Volume;
 import io.swarmd.agent.system.SystemCalls;
+import io.swarmd.api.v1.FolderAnswer;
+import io.swarmd.api.v1.TargetFoldersGrpc;
 import io.swarmd.api.v1.TaskCommand;
+import io.swarmd.api.v1.UseFolderRequest;
 import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.api.v1.VolumeStepAnswer;
@@ -45,6 +50,8 @@ public final class VolumeSteps {
   private static final Logger log = LoggerFactory.getLogger(VolumeSteps.class);
   /** The leader waits longer than this. */
   private static final int ANSWER_SECONDS = 10;
+  /** Longer than the manager waits for the node with the folder. */
+  private static final int FOLDER_SECONDS = 90;
   /** restic has saved what it could read. */
   private static final int INCOMPLETE = 3;
   private static final Pattern SNAPSHOT = Pattern.compile("snapshot (\\p{XDigit}+) saved");
@@ -56,12 +63,14 @@ public final class VolumeSteps {
 
   private final Engine engine;
   private final VolumeMoves moves;
+  private final ManagerRpc managers;
   /** The last step of each volume. */
   private final Map<String, Begun> steps = new ConcurrentHashMap<>();
 
-  public VolumeSteps(Engine engine, VolumeMoves moves) {
+  public VolumeSteps(Engine engine, VolumeMoves moves, ManagerRpc managers) {
     this.engine = engine;
     this.moves = moves;
+    this.managers = managers;
   }
 
   public VolumeStepAnswer answer(VolumeStepCall call) throws IOException {
@@ -96,7 +105,8 @@ public final class VolumeSteps {
   }
 
   private void take(VolumeStepCall call) throws IOException {
-    Restic restic = new Restic(call.getTarget());
+    Restic restic = new Restic(call.getTarget(), (target, step) -> useFolder(
+        UseFolderRequest.newBuilder().setVolume(call.getVolume()).setTarget(target.getName()).setCall(step).build()));
     String name = call.getVolume();
     VolumeRun run = call.getRun();
     switch (run.getStep()) {
@@ -112,6 +122,15 @@ public final class VolumeSteps {
       case FETCH -> moves.exclusively(run.getSpare(), () -> fetch(name, run, restic));
       case SWAP -> moves.exclusively(name, () -> swap(name, run.getSpare()));
       case WAIT, STOP, UNRECOGNIZED -> throw new IOException("its node does not know this step: upgrade its swarmd");
+    }
+  }
+
+  private FolderAnswer useFolder(UseFolderRequest request) throws IOException {
+    try {
+      return managers.call(manager ->
+          TargetFoldersGrpc.newBlockingStub(manager).withDeadlineAfter(FOLDER_SECONDS, TimeUnit.SECONDS).useFolder(request));
+    } catch (StatusRuntimeException failure) {
+      throw new IOException(ManagerRpc.reason(failure.getStatus()), failure);
     }
   }
 
