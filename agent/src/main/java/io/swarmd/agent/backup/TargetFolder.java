@@ -60,23 +60,26 @@ public final class TargetFolder {
     this.folder = folder;
   }
 
-  /** The message of an exception is for users. */
-  public static FolderAnswer answer(FolderCall call, Instant now) throws IOException {
+  public static FolderAnswer answer(FolderCall call, Instant now) {
     TargetFolder target = new TargetFolder(Path.of(call.getFolder()));
     try {
       return switch (call.getAction()) {
         case READ -> target.read(call);
         case WRITE -> target.write(call, now);
-        case DELETE -> FolderAnswer.newBuilder().setAbsent(!Files.deleteIfExists(target.deletable(call.getPath()))).build();
+        case DELETE -> target.delete(call.getPath());
         case LIST -> target.list(call);
         case CREATE -> target.create();
         case UNRECOGNIZED -> throw new IOException("this node does not know the call: upgrade its swarmd");
       };
     } catch (UncheckedIOException failure) {
-      throw new IOException(call.getFolder() + ": " + FileFailure.of(failure.getCause()), failure);
+      return target.error(failure.getCause());
     } catch (IOException failure) {
-      throw new IOException(call.getFolder() + ": " + FileFailure.of(failure), failure);
+      return target.error(failure);
     }
+  }
+
+  private FolderAnswer error(IOException failure) {
+    return FolderAnswer.newBuilder().setError(folder + ": " + FileFailure.of(failure)).build();
   }
 
   private Path file(String path) throws IOException {
@@ -91,11 +94,12 @@ public final class TargetFolder {
     return folder.resolve(CONFIG);
   }
 
-  private Path deletable(String path) throws IOException {
+  private FolderAnswer delete(String path) throws IOException {
     if (path.equals(CONFIG)) {
       throw new IOException("the file config is never deleted");
     }
-    return file(path);
+    Files.deleteIfExists(file(path));
+    return FolderAnswer.getDefaultInstance();
   }
 
   private FolderAnswer create() throws IOException {
@@ -135,9 +139,12 @@ public final class TargetFolder {
     Path upload = Files.createDirectories(folder.resolve(UPLOADS), PRIVATE_FOLDER).resolve(call.getUploadId());
     if (call.getOffset() == 0) {
       deleteAbandoned(now);
+    } else if (Files.notExists(upload) && Files.exists(file)) {
+      // The answer to the last part was lost.
+      return FolderAnswer.getDefaultInstance();
     }
     try {
-      if (append(call, upload)) {
+      if (writePart(call, upload)) {
         finish(upload, file);
       }
     } catch (IOException failure) {
@@ -148,11 +155,12 @@ public final class TargetFolder {
   }
 
   /** Returns whether the upload is whole. */
-  private static boolean append(FolderCall call, Path upload) throws IOException {
-    try (FileChannel into = FileChannel.open(upload, Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND), PRIVATE_FILE)) {
-      if (into.size() != call.getOffset()) {
+  private static boolean writePart(FolderCall call, Path upload) throws IOException {
+    try (FileChannel into = FileChannel.open(upload, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), PRIVATE_FILE)) {
+      if (into.size() < call.getOffset()) {
         throw new IOException("a part of the upload is missing");
       }
+      into.position(call.getOffset());
       for (ByteBuffer rest = call.getData().asReadOnlyByteBuffer(); rest.hasRemaining(); ) {
         into.write(rest);
       }

@@ -1,7 +1,6 @@
 package io.swarmd.agent.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.swarmd.api.v1.FolderAnswer;
@@ -14,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +31,7 @@ class TargetFolderTest {
   private Instant now = Instant.EPOCH;
 
   @BeforeEach
-  void create() throws IOException {
+  void create() {
     ask(call(Action.CREATE, ""));
   }
 
@@ -43,12 +43,12 @@ class TargetFolderTest {
     return call(Action.WRITE, path).setUploadId(UUID.randomUUID().toString()).setLength(3).setData(ByteString.copyFromUtf8(text));
   }
 
-  private FolderAnswer ask(FolderCall.Builder call) throws IOException {
+  private FolderAnswer ask(FolderCall.Builder call) {
     return TargetFolder.answer(call.build(), now);
   }
 
   @Test
-  void fileAppearsWhenItIsWhole() throws IOException {
+  void fileAppearsWhenItIsWhole() {
     FolderCall.Builder upload = upload(PACK, "ab");
     ask(upload);
     assertThat(ask(call(Action.READ, PACK)).getAbsent()).isTrue();
@@ -64,13 +64,25 @@ class TargetFolderTest {
   }
 
   @Test
-  void noFileIsReplacedByOtherContent() throws IOException {
+  void callsMayBeRepeated() {
+    FolderCall.Builder first = upload(PACK, "a");
+    FolderCall.Builder second = first.clone().setOffset(1).setData(ByteString.copyFromUtf8("b"));
+    FolderCall.Builder last = first.clone().setOffset(2).setData(ByteString.copyFromUtf8("c"));
+
+    assertThat(Stream.of(first, first, second, second, last, last).map(this::ask)).containsOnly(FolderAnswer.getDefaultInstance());
+    assertThat(folder.resolve("data/ba/" + ID)).hasContent("abc");
+    assertThat(Stream.of(PACK, PACK).map(path -> ask(call(Action.DELETE, path)))).containsOnly(FolderAnswer.getDefaultInstance());
+    assertThat(folder.resolve("data/ba")).isEmptyDirectory();
+  }
+
+  @Test
+  void noFileIsReplacedByOtherContent() {
     ask(upload(PACK, "abc"));
     ask(upload("config", "one"));
 
-    assertThatThrownBy(() -> ask(upload(PACK, "abd"))).hasMessageEndingWith("a file arrived damaged");
-    assertThatThrownBy(() -> ask(upload("config", "two"))).hasMessageEndingWith("there is a repository already");
-    assertThatThrownBy(() -> ask(call(Action.DELETE, "config"))).hasMessageEndingWith("is never deleted");
+    assertThat(ask(upload(PACK, "abd")).getError()).endsWith("a file arrived damaged");
+    assertThat(ask(upload("config", "two")).getError()).endsWith("there is a repository already");
+    assertThat(ask(call(Action.DELETE, "config")).getError()).endsWith("is never deleted");
 
     assertThat(folder.resolve("data/ba/" + ID)).hasContent("abc");
     assertThat(folder.resolve("config")).hasContent("one");
@@ -80,7 +92,7 @@ class TargetFolderTest {
   @ParameterizedTest
   @ValueSource(strings = {"../config", "/config", "data/../config", "keys/x", "uploads/" + ID, ""})
   void onlyFilesOfARepositoryHaveAPath(String path) {
-    assertThatThrownBy(() -> ask(call(Action.READ, path))).hasMessageEndingWith("a repository has no such file");
+    assertThat(ask(call(Action.READ, path)).getError()).endsWith("a repository has no such file");
   }
 
   @Test
@@ -89,13 +101,13 @@ class TargetFolderTest {
     ask(call(Action.CREATE, ""));
     Files.writeString(folder.resolve("notes.txt"), "mine");
 
-    assertThatThrownBy(() -> ask(call(Action.CREATE, ""))).hasMessageContaining("it has other files");
+    assertThat(ask(call(Action.CREATE, "")).getError()).contains("it has other files");
   }
 
   @Test
   void nothingIsWrittenWhereTheDiskIsNotMounted(@TempDir Path mountPoint) {
-    assertThatThrownBy(() -> ask(upload(PACK, "abc").setFolder(mountPoint.toString())))
-        .hasMessageEndingWith("the repository is gone");
+    assertThat(ask(upload(PACK, "abc").setFolder(mountPoint.toString())).getError())
+        .endsWith("the repository is gone");
 
     assertThat(mountPoint).isEmptyDirectory();
   }

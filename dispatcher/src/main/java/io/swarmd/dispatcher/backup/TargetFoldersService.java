@@ -86,19 +86,20 @@ public final class TargetFoldersService extends TargetFoldersGrpc.TargetFoldersI
     Optional<Node> node = store.view().get(Table.NODE, target.getNodeId());
     String name = "node " + NodeName.of(node, folder.node());
     if (node.filter(known -> !NodeFitness.down(known)).isEmpty()) {
-      return refusal(name + (node.isEmpty() ? " was removed: remove the target, and add it again" : " is down"));
+      return CompletableFuture.completedFuture(FolderAnswer.newBuilder()
+          .setError(name + (node.isEmpty() ? " was removed: remove the target, and add it again" : " is down")).build());
     }
     return nodes.call(OpenConnection.newBuilder().setNodeId(target.getNodeId())
             .setFolder(call.toBuilder().setFolder(folder.path())).build(), ANSWER)
         .thenApply(answer -> NodeRpc.parse(FolderAnswer.parser(), answer))
-        .exceptionallyCompose(failure -> {
+        .thenApply(answer -> answer.getError().isEmpty() ? answer
+            : answer.toBuilder().setError(name + ": " + answer.getError()).build())
+        .exceptionally(failure -> {
           Status status = Status.fromThrowable(failure);
-          return refusal(name + ": " + Objects.requireNonNullElse(status.getDescription(), status.getCode()));
+          // Not UNAVAILABLE, because the caller would then avoid this manager.
+          throw Status.FAILED_PRECONDITION
+              .withDescription(name + ": " + Objects.requireNonNullElse(status.getDescription(), status.getCode()))
+              .asRuntimeException();
         });
-  }
-
-  /** Not UNAVAILABLE, because the caller would then avoid this manager. */
-  private static CompletableFuture<FolderAnswer> refusal(String text) {
-    return CompletableFuture.failedFuture(Status.FAILED_PRECONDITION.withDescription(text).asRuntimeException());
   }
 }

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.ByteString;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.FolderAnswer;
 import io.swarmd.api.v1.FolderCall;
 import io.swarmd.api.v1.FolderCall.Action;
@@ -38,16 +37,14 @@ final class FolderProxy implements AutoCloseable {
   private static final Pattern RANGE = Pattern.compile("bytes=(\\d{1,18})-(\\d{0,18})");
   private static final int NO_BODY = -1;
 
-  private final BackupTarget target;
-  private final Restic.Folders folders;
+  private final Restic restic;
   private final String login = "swarmd:" + UUID.randomUUID();
   private final HttpServer server;
   /** Why requests have failed that have not worked since. restic prints only their status. */
   private final Map<String, String> failures = new ConcurrentHashMap<>();
 
-  FolderProxy(BackupTarget target, Restic.Folders folders) throws IOException {
-    this.target = target;
-    this.folders = folders;
+  FolderProxy(Restic restic) throws IOException {
+    this.restic = restic;
     this.server = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0, "/", this::serve);
     server.setExecutor(Thread::startVirtualThread);
     server.start();
@@ -164,11 +161,16 @@ final class FolderProxy implements AutoCloseable {
   }
 
   private FolderAnswer ask(FolderCall.Builder call) throws NodeFailure {
+    FolderAnswer answer;
     try {
-      return folders.call(target, call.build());
+      answer = restic.askNode(call.build());
     } catch (IOException failure) {
-      throw new NodeFailure(failure);
+      throw new NodeFailure(String.valueOf(failure.getMessage()));
     }
+    if (!answer.getError().isEmpty()) {
+      throw new NodeFailure(answer.getError());
+    }
+    return answer;
   }
 
   /** Unlike a failure of the connection to restic, this is worth showing. */
@@ -176,8 +178,8 @@ final class FolderProxy implements AutoCloseable {
 
     private static final long serialVersionUID = 1;
 
-    NodeFailure(IOException cause) {
-      super(String.valueOf(cause.getMessage()), cause);
+    NodeFailure(String message) {
+      super(message);
     }
   }
 

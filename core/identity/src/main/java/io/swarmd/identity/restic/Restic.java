@@ -38,17 +38,15 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
   /** Tests do not wait for minutes. */
   public static final Duration PATIENCE = Duration.parse(System.getProperty("swarmd.backup.patience", "PT2M"));
 
-  private static final Duration LOCK_PAUSE = Duration.ofSeconds(2);
+  private static final Duration PAUSE = Duration.ofSeconds(2);
   /** The daemon's other variables stay away, as they may hold keys that are not the target's. */
   private static final Pattern INHERITED = Pattern.compile("(?i)PATH|TMPDIR|SSL_CERT_(FILE|DIR)|(HTTPS?|NO)_PROXY");
 
-  /** Calls the node that has a target's folder. Blocks. Its exceptions have messages for users. */
+  /** Calls the node that has a target's folder. Blocks. Throws if it gets no answer, with a message for users. */
   @FunctionalInterface
   public interface Folders {
 
-    Folders NONE = (_, _) -> {
-      throw new IOException("this manager cannot call nodes");
-    };
+    Folders NONE = (_, _) -> FolderAnswer.newBuilder().setError("this manager cannot call nodes").build();
 
     FolderAnswer call(BackupTarget target, FolderCall call) throws IOException;
   }
@@ -137,7 +135,7 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
 
   /** Runs in a directory, and again while another restic has locked the repository. */
   public void run(Path directory, OutputStream output, List<String> arguments) throws IOException {
-    for (Duration waited = Duration.ZERO; ; waited = waited.plus(LOCK_PAUSE)) {
+    for (Duration waited = Duration.ZERO; ; waited = waited.plus(PAUSE)) {
       try {
         new ResticProcess(this, builder(arguments).directory(directory.toFile())).run(Optional.empty(), output);
         return;
@@ -146,12 +144,31 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
           throw failure;
         }
       }
+      pause();
+    }
+  }
+
+  /** Calls the node with the folder. restic would end at some failures, so this waits for a new leader or a restarted node. */
+  FolderAnswer askNode(FolderCall call) throws IOException {
+    long start = System.nanoTime();
+    while (true) {
       try {
-        Thread.sleep(LOCK_PAUSE);
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-        throw new InterruptedIOException("swarmd is stopping");
+        return folders.call(target, call);
+      } catch (IOException unanswered) {
+        if (System.nanoTime() - start >= patience.dividedBy(2).toNanos()) {
+          throw unanswered;
+        }
       }
+      pause();
+    }
+  }
+
+  private static void pause() throws InterruptedIOException {
+    try {
+      Thread.sleep(PAUSE);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("swarmd is stopping");
     }
   }
 

@@ -50,7 +50,7 @@ final class ResticProcess {
       runGuarded(input, output);
       return;
     }
-    try (FolderProxy proxy = new FolderProxy(restic.target(), restic.folders())) {
+    try (FolderProxy proxy = new FolderProxy(restic)) {
       builder.environment().put("RESTIC_REPOSITORY", proxy.repository());
       try {
         runGuarded(input, output);

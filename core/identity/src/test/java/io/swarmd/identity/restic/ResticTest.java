@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.api.v1.FolderAnswer;
+import io.swarmd.api.v1.FolderCall;
 import io.swarmd.testtools.Needs;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,6 +14,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,5 +63,18 @@ class ResticTest {
           Restic.Folders.NONE);
       assertThatThrownBy(restic::openOrCreate).hasMessage("target offsite did not answer for 1 s");
     }
+  }
+
+  @Test
+  void callToAFolderIsRepeatedWhileNoManagerLeads() throws IOException {
+    AtomicInteger calls = new AtomicInteger();
+    Restic restic = new Restic(at("node:w2:/srv"), (_, _) -> {
+      if (calls.incrementAndGet() == 1) {
+        throw new IOException("this manager does not lead");
+      }
+      return FolderAnswer.newBuilder().setSize(7).build();
+    });
+
+    assertThat(restic.askNode(FolderCall.getDefaultInstance()).getSize()).isEqualTo(7);
   }
 }

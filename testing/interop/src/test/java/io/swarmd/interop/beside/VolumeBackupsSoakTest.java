@@ -219,6 +219,8 @@ class VolumeBackupsSoakTest {
     assumeThat(Path.of(BIN, "pg_amcheck")).exists();
     engines = new Engines(_ -> List.of("dockerd"));
     machines = MachineSwarm.start(3, 4, engines);
+    // The leader is killed later. If it were the home, a slow restart would end the backup.
+    swarmctl("node", "pause", machines.leader().machine().name()).orFail();
     deploy(NEVER, "stop").orFail();
     awaitRowsAbove(0);
     Swarmd keeper = machines.nodes().reversed().stream()
