@@ -6,17 +6,15 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.POJONode;
 import com.google.protobuf.ByteString;
+import io.swarmd.agent.docker.plugin.PluginCall;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Task;
-import io.swarmd.api.v1.EngineCall;
 import io.swarmd.dispatcher.secret.ProvidedSecret;
-import io.swarmd.images.HttpMessages;
-import io.swarmd.model.engine.RequestHead;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.text.VisibleText;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,14 +34,9 @@ final class DriverProtocol {
 
   private DriverProtocol() {}
 
-  /** The whole HTTP request. */
-  static byte[] request(Secret secret, Task task) {
-    ByteString body = ByteString.copyFromUtf8(body(secret, task) + "\n");
-    EngineCall.Builder call = EngineCall.newBuilder().setMethod("POST").setTarget("/SecretProvider.GetSecret");
-    call.addHeadersBuilder().setName("Host").setValue("plugin.moby.localhost");
-    call.addHeadersBuilder().setName("Accept").setValue("application/vnd.docker.plugins.v1.2+json");
-    call.addHeadersBuilder().setName("Content-Length").setValue(Integer.toString(body.size()));
-    return ByteString.copyFrom(RequestHead.of(call.build())).concat(body).toByteArray();
+  /** @throws IOException with a text for users, which repeats nothing that may be the value */
+  static ProvidedSecret ask(Path socket, Secret secret, Task task) throws IOException {
+    return answer(PluginCall.send(socket, "SecretProvider.GetSecret", body(secret, task).toString()));
   }
 
   private static ObjectNode body(Secret secret, Task task) {
@@ -73,15 +66,8 @@ final class DriverProtocol {
     return object;
   }
 
-  /**
-   * Reads the response.
-   *
-   * @throws IOException with a text for users, which repeats nothing that may be the value
-   */
-  static ProvidedSecret answer(InputStream input) throws IOException {
-    HttpMessages.Message response = HttpMessages.responses(input).next()
-        .orElseThrow(() -> new IOException("it hung up without an answer"));
-    Optional<Answer> answer = parse(response.body().array());
+  private static ProvidedSecret answer(PluginCall.Response response) throws IOException {
+    Optional<Answer> answer = parse(response.body().toByteArray());
     Optional<String> error = answer.map(Answer::err).filter(text -> !text.isBlank()).map(String::strip);
     if (error.isPresent()) {
       throw new IOException(VisibleText.message(error.get().substring(0, Math.min(error.get().length(), LONGEST_ERROR))));

@@ -7,9 +7,6 @@ import io.swarmd.dispatcher.secret.ProvidedSecret;
 import io.swarmd.dispatcher.secret.SecretProvider;
 import io.swarmd.model.volume.DriverName;
 import java.io.IOException;
-import java.net.UnixDomainSocketAddress;
-import java.nio.channels.Channels;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -43,9 +40,8 @@ public record SecretDrivers(Path folder, Supplier<String> engine) implements Sec
     String driver = "secret driver \"" + name + "\"";
     return inThread(() -> {
       Path socket = find(name).orElseThrow(() -> new IllegalStateException("there is no " + driver + " on the leader"));
-      try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-        Channels.newOutputStream(channel).write(DriverProtocol.request(secret, task));
-        return DriverProtocol.answer(Channels.newInputStream(channel));
+      try {
+        return DriverProtocol.ask(socket, secret, task);
       } catch (IOException | IllegalArgumentException failure) {
         throw new IllegalStateException(driver + ": " + failure.getMessage());
       }

@@ -5,8 +5,6 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsid
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
@@ -119,9 +117,7 @@ class LayeringTest {
 
   @ArchTest static final ArchRule onlyTheDockerExecutorHandlesImages =
       noClasses().that().resideOutsideOfPackages("io.swarmd.images..", "io.swarmd.agent.docker..")
-          // The parser of HTTP messages knows nothing of images. Secret drivers answer in the form that Engines do.
-          .should().dependOnClassesThat(JavaClass.Predicates.resideInAPackage("io.swarmd.images..")
-              .and(DescribedPredicate.describe("are not the parser", type -> !type.getName().contains(".HttpMessages"))));
+          .should().dependOnClassesThat().resideInAPackage("io.swarmd.images..");
 
   @ArchTest static final ArchRule onlySwarmctlReadsComposeFiles =
       noClasses().that().resideOutsideOfPackages("io.swarmd.compose..", "io.swarmd.swarmctl..")
