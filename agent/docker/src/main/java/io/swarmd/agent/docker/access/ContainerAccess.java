@@ -54,17 +54,30 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
     SocketConnection connection = new SocketConnection(EngineSocket.begin(engine.address(), EngineCall.newBuilder()
         .setMethod("POST").setTarget("/containers/" + made.getId() + "/attach?stream=1&stdout=1&stderr=1" + input)
         .addHeaders(header("Upgrade", "tcp")).addHeaders(header("Content-Length", "0")).build()));
+    return takeOver(connection, new byte[0], "attach to the container", command, () -> {
+      AttachedContainer.start(start);
+      return new AttachedContainer(engine, container.get(), connection);
+    });
+  }
+
+  /**
+   * Sends the body of a call that turns its connection into the streams of a command. Closes the connection if that fails.
+   *
+   * @param what completes "the Engine does not"
+   */
+  private static TaskConnection takeOver(SocketConnection connection, byte[] body, String what, TaskCommand asked,
+      Supplier<TaskConnection> command) throws IOException {
     try {
+      EngineSocket.write(connection.socket(), ByteBuffer.wrap(body));
       String status = EngineSocket.head(connection.socket()).lines().findFirst().orElse("");
       if (!status.matches("HTTP/1\\.1 (101|200) .*")) {
-        throw new IllegalStateException("the Engine does not attach to the container: " + status);
+        throw new IllegalStateException("the Engine does not " + what + ": " + status);
       }
-      AttachedContainer.start(start);
-      AttachedContainer attached = new AttachedContainer(engine, container.get(), connection);
-      if (command.hasSize()) {
-        attached.resize(command.getSize().getRows(), command.getSize().getColumns());
+      TaskConnection begun = command.get();
+      if (asked.hasSize()) {
+        begun.resize(asked.getSize().getRows(), asked.getSize().getColumns());
       }
-      return attached;
+      return begun;
     } catch (IOException | RuntimeException failure) {
       connection.close();
       throw failure;
@@ -137,7 +150,7 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
     private static final int POLL_MILLIS = 20;
     private static final int UNKNOWN_END = 255;
 
-    static ContainerCommand start(Engine engine, String containerId, TaskCommand asked) throws IOException {
+    static TaskConnection start(Engine engine, String containerId, TaskCommand asked) throws IOException {
       String id = engine.ask(client -> {
         ExecCreateCmd create = client.execCreateCmd(containerId).withAttachStdin(asked.getInput()).withAttachStdout(true)
             .withAttachStderr(true).withTty(asked.getTerminal()).withEnv(asked.getEnvironmentList())
@@ -149,21 +162,9 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
       SocketChannel socket = EngineSocket.begin(engine.address(), EngineCall.newBuilder().setMethod("POST")
           .setTarget("/exec/" + id + "/start").addHeaders(header("Upgrade", "tcp"))
           .addHeaders(header("Content-Type", "application/json")).addHeaders(header("Content-Length", "" + body.length)).build());
-      ContainerCommand command = new ContainerCommand(engine, id, asked.getTerminal(), new SocketConnection(socket));
-      try {
-        EngineSocket.write(socket, ByteBuffer.wrap(body));
-        String status = EngineSocket.head(socket).lines().findFirst().orElse("");
-        if (!status.matches("HTTP/1\\.1 (101|200) .*")) {
-          throw new IllegalStateException("the Engine does not begin the command: " + status);
-        }
-        if (asked.hasSize()) {
-          command.resize(asked.getSize().getRows(), asked.getSize().getColumns());
-        }
-        return command;
-      } catch (IOException | RuntimeException failure) {
-        command.close();
-        throw failure;
-      }
+      SocketConnection connection = new SocketConnection(socket);
+      return takeOver(connection, body, "begin the command", asked,
+          () -> new ContainerCommand(engine, id, asked.getTerminal(), connection));
     }
 
     @Override
