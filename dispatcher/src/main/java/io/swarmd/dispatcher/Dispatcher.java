@@ -186,10 +186,7 @@ public final class Dispatcher implements AutoCloseable {
     presence.expectManagers(grace);
   }
 
-  /**
-   * Shows in the task's status why a secret is missing, until its node reports a status. The node then finds the secret missing
-   * when it starts the task.
-   */
+  /** Stores that a task waits for a secret driver, or is rejected. Once its node has reported a status, that one counts. */
   private void reportMissingSecret(Task reported) {
     String taskId = reported.getId();
     if (store.view().get(Table.TASK, taskId).filter(task -> task.getStatus().getState() == TaskState.ASSIGNED).isPresent()) {

@@ -101,6 +101,30 @@ class PodmanTest {
     }
   }
 
+  @Test
+  @Tag("soak")
+  void secretsAreVariablesAlsoOfOneOffCommands() {
+    swarm.secretAndConfig("word", "setting");
+    for (String node : List.of(FOUND, LINKED)) {
+      swarm.create("web", WAIT, on(node), "--env", "WORD=plain", "--label", "swarmd.secret-env=WORD=word",
+          "--mount", "type=volume,source=notes-" + node + ",target=/work");
+      String container = only("web").getStatus().getContainer().getContainerId();
+      assertThat(swarm.in(node, "web", "echo $WORD; echo kept > /work/note").orFail()).isEqualTo("hidden");
+      assertThat(swarm.docker("inspect", container)).contains("WORD=(secret)").doesNotContain("hidden");
+      assertThat(swarm.node(node).docker("inspect", container).orFail()).contains("WORD=(secret)").doesNotContain("hidden");
+
+      String swarmctl = Checkout.ROOT.resolve("bin/swarmctl") + " -s " + swarm.node(FOUND).socket() + " service run ";
+      Map.of(swarmctl + "web -- sh -c 'echo $WORD; cat /work/note; exit 3'; echo $?", "hidden\nkept\n3",
+          swarmctl + "web -- sh -c 'echo wrong >&2' 2>&1 > /dev/null", "wrong",
+          "echo piped | " + swarmctl + "-i web -- cat", "piped",
+          swarmctl + "web -- /missing 2> /dev/null || echo failed", "failed",
+          "script -qec \"" + swarmctl + "-it web -- sh -c 'test -t 0 && echo terminal'\" /dev/null | tail -n 1", "terminal")
+          .forEach((line, shown) -> assertThat(swarm.node(FOUND).machine().run("bash", "-c", line).text().strip())
+              .as("%s on %s", line, node).isEqualTo(shown));
+      swarm.swarm().removeAll();
+    }
+  }
+
   private static void availability(String node, String wanted) {
     swarm.docker("node", "update", "--availability", wanted, node);
   }

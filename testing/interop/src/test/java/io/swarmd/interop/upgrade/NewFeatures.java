@@ -64,6 +64,7 @@ final class NewFeatures {
           "service create --name variableROUND --replicas 0 --label swarmd.secret-env=WORD=wordROUND" + TASK,
           "service create --name onceROUND --mode replicated-job --label swarmd.one-off=usedROUND" + TASK,
           "service run usedROUND -- true",
+          "secret create drivenROUND --driver vault",
           "service create --name folderROUND --replicas 0 --label swarmd.unpack=/conf" + TASK)
           .map(command -> new Feature(Release.FOURTH, command))).toList();
 
@@ -73,6 +74,8 @@ final class NewFeatures {
   NewFeatures(Path folder) throws IOException {
     this.folder = folder;
     Files.writeString(folder.resolve("url"), "http://127.0.0.1:1/");
+    // No task uses the secret, so the driver is never asked.
+    Files.writeString(folder.resolve("vault.sock"), "");
     Files.writeString(folder.resolve("old"), "old");
     Files.writeString(folder.resolve("new"), "new");
     Files.writeString(folder.resolve("login"), "{\"username\":\"ci\",\"password\":\"hush\"}");

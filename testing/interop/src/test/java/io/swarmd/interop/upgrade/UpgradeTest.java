@@ -208,8 +208,8 @@ class UpgradeTest {
       node.upgrade("--live-restore");
     } else {
       node.stop();
-      node.upgrade();
     }
+    node.upgrade("--secret-driver-dir", folder.path().toString());
     Restarts.start(List.of(node));
     awaitAllFollow();
   }
