@@ -58,6 +58,17 @@ class UnneededImagesTest {
   }
 
   @Test
+  void anImageStaysHoweverItIsNamed() {
+    store.commit(task("t3", "sha256:" + "a".repeat(64), TaskState.PENDING), task("t4", "b".repeat(12), TaskState.PENDING));
+    unneeded = UnneededImages.of(store.store().view());
+    assertThat(goes(named("other:1").setId("sha256:" + "a".repeat(64)))).isFalse();
+    assertThat(goes(named("other:1").setId("sha256:" + "b".repeat(64)))).isFalse();
+    assertThat(goes(named("other:1").setId("sha256:two"))).isFalse();
+    assertThat(goes(named("localhost/job:1"))).isFalse();
+    assertThat(goes(named("localhost/other:1").setId("sha256:" + "c".repeat(64)))).isTrue();
+  }
+
+  @Test
   void othersGoUnlessAContainerUsesThemOrNobodyKnowsWhatTheyAre() {
     assertThat(goes(named("myapp:1"))).isTrue();
     assertThat(goes(named("old:1"))).isTrue();

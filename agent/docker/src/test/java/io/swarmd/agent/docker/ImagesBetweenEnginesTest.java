@@ -313,6 +313,7 @@ class ImagesBetweenEnginesTest {
     assertThat(listed.get(List.of("used:1")).getInUse()).isTrue();
     StoredImage unused = listed.get(List.of("unused:1", "unused:2"));
     assertThat(unused.getInUse()).isFalse();
+    assertThat(listed.values()).filteredOn(StoredImage::getIsBase).containsExactly(listed.get(List.of(EngineImage.NAME)));
     assertThat(unused.getDigestsList()).containsExactly(digest);
     assertThat(nodes.describe("a", "another:1@" + digest, true).getId()).isEqualTo(unused.getId());
 

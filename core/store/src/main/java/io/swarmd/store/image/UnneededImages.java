@@ -11,14 +11,21 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * Finds the images that no service or task needs, now or after a rollback. Pure.
  *
  * @param names of needed images, without digests
+ * @param ids of needed images, or their beginnings
  */
-public record UnneededImages(Set<ImageName> names, Set<String> digests) {
+public record UnneededImages(Set<ImageName> names, Set<String> digests, Set<String> ids) {
+
+  private static final String SHA = "sha256:";
+  private static final Pattern ID = Pattern.compile("(sha256:)?[0-9a-f]{12,64}|sha256:[0-9a-f]+");
+  /** Podman puts this before a name without a registry, and also finds the image without it. */
+  private static final String PODMANS_HOST = "localhost/";
 
   /** For a user who asks: a service needs what it has, and what it had before its last update. */
   public static UnneededImages of(StoreView view) {
@@ -37,11 +44,18 @@ public record UnneededImages(Set<ImageName> names, Set<String> digests) {
     Stream<String> tasks = view.all(Table.TASK).stream().filter(task -> !TaskStates.terminal(task)).map(UnneededImages::image);
     Set<ImageName> names = new HashSet<>();
     Set<String> digests = new HashSet<>();
-    Stream.concat(services, tasks).filter(image -> !image.isEmpty()).distinct().map(ImageName::of).forEach(image -> {
+    Set<String> ids = new HashSet<>();
+    Stream.concat(services, tasks).filter(reference -> !reference.isEmpty()).distinct().forEach(reference -> {
+      if (ID.matcher(reference).matches()) {
+        ids.add(reference.startsWith(SHA) ? reference : SHA + reference);
+      }
+      ImageName image = ImageName.of(reference);
       names.add(image.withoutDigest());
-      digests.add(image.digest());
+      if (image.hasDigest()) {
+        digests.add(image.digest());
+      }
     });
-    return new UnneededImages(names, digests);
+    return new UnneededImages(names, digests, ids);
   }
 
   private static String image(Task task) {
@@ -55,7 +69,12 @@ public record UnneededImages(Set<ImageName> names, Set<String> digests) {
   public boolean has(StoredImage image) {
     boolean isUnknown = image.getNamesCount() == 0 && image.getDigestsCount() == 0;
     return !image.getInUse() && !isUnknown && image.getDigestsList().stream().noneMatch(digests::contains)
-        && image.getNamesList().stream().map(ImageName::of)
+        && !digests.contains(image.getId()) && ids.stream().noneMatch(image.getId()::startsWith)
+        && image.getNamesList().stream().flatMap(UnneededImages::spellings).map(ImageName::of)
             .noneMatch(name -> names.contains(name.withoutDigest()) || name.hasDigest() && digests.contains(name.digest()));
+  }
+
+  private static Stream<String> spellings(String name) {
+    return name.startsWith(PODMANS_HOST) ? Stream.of(name, name.substring(PODMANS_HOST.length())) : Stream.of(name);
   }
 }

@@ -198,7 +198,7 @@ public final class ImagePruning extends Reconciler<String> {
     removals.add(new Removal(ofOneNode, answer));
     answer.thenAccept(gone -> {
       if (!gone.getError().isEmpty()) {
-        log.warn("old images of node {} may not be removed: {}", node, gone.getError());
+        log.warn("the removal of old images from node {} is not confirmed: {}", node, gone.getError());
       } else if (gone.getImagesCount() > 0) {
         log.info("removed {} old images from node {}, whose disk is nearly full", gone.getImagesCount(), node);
       }

@@ -40,8 +40,8 @@ final class PruneChoice {
     for (NodeImages node : lists.stream().filter(list -> full.contains(list.getNodeId())).toList()) {
       for (StoredImage image : node.getImagesList()) {
         Set<String> copies = holders.get(image.getId());
-        if (chosen.size() < MOST_AT_ONCE && unneeded.has(image) && (image.getInRegistry() || copies.size() > 1)
-            && copies.remove(node.getNodeId())) {
+        if (chosen.size() < MOST_AT_ONCE && !image.getIsBase() && unneeded.has(image)
+            && (image.getInRegistry() || copies.size() > 1) && copies.remove(node.getNodeId())) {
           chosen.add(PrunedImage.newBuilder().setNodeId(node.getNodeId()).setNodeName(node.getNodeName()).setImage(brief(image))
               .setAt(WireTime.timestamp(now)).build());
         }

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Podman on a test machine, with its own files, and its service at the usual address. */
-final class Podman {
+public final class Podman {
 
   private static final String SOCKET = "/run/podman/podman.sock";
 
@@ -36,7 +36,7 @@ final class Podman {
   private Daemon service;
 
   /** Starts the service on a machine that was switched on. */
-  Podman(Machine machine, Path directory) {
+  public Podman(Machine machine, Path directory) {
     this.machine = machine;
     this.directory = directory;
     CgroupRemains.remove("libpod_parent");
@@ -102,7 +102,7 @@ final class Podman {
     service.stop();
   }
 
-  Output run(String... words) {
+  public Output run(String... words) {
     return machine.run(command(words).toArray(String[]::new));
   }
 

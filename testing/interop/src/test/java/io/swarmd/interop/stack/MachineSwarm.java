@@ -8,6 +8,7 @@ import io.swarmd.interop.Swarmd;
 import io.swarmd.testtools.engine.Folder;
 import io.swarmd.testtools.engine.Lan;
 import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +40,10 @@ public final class MachineSwarm implements AutoCloseable {
      * @return additional flags for {@code swarmd}
      */
     List<String> prepare(Machine machine, Path directory);
+
+    default BuiltProgram program() {
+      return new BuiltProgram("swarmd");
+    }
   }
 
   private MachineSwarm(Executors executors, Folder folder) {
@@ -88,7 +93,7 @@ public final class MachineSwarm implements AutoCloseable {
     List<String> flags = new ArrayList<>(executors.prepare(machine, directory));
     flags.addAll(List.of("--hostname", machine.name(), "--listen-engine-api",
         "unix://" + directory.resolve("docker.sock")));
-    return new Swarmd(machine, ipv4(machine), directory, flags.toArray(String[]::new));
+    return new Swarmd(executors.program(), machine, ipv4(machine), directory, flags.toArray(String[]::new));
   }
 
   /**

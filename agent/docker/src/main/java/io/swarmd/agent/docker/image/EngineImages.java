@@ -8,6 +8,7 @@ import io.swarmd.images.Blob;
 import io.swarmd.images.Manifest;
 import io.swarmd.images.SavedImages;
 import io.swarmd.model.image.ImageName;
+import java.io.File;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -32,6 +33,8 @@ final class EngineImages {
 
   /** Engines take a name such as {@code db} for the beginning of an id, and anybody can make an image with such an id. */
   private static final Pattern LIKE_AN_ID = Pattern.compile("[0-9a-f]{1,11}");
+  private static final String NO_SPACE = "no space left on device";
+  private static final long PODMAN_NEEDS_BYTES = 1 << 20;
 
   private final Engine engine;
   private final SavedImages saved;
@@ -171,6 +174,12 @@ final class EngineImages {
     return used;
   }
 
+  /** The ids of images that others were built on. */
+  Set<String> bases() {
+    return engine.json("/images/json?all=1").valueStream().map(image -> image.path("ParentId").asText())
+        .collect(Collectors.toSet());
+  }
+
   /**
    * Removes all names of an image, and with the last one the image. Returns whether it is gone; the Engine keeps one that a
    * container uses.
@@ -183,12 +192,36 @@ final class EngineImages {
     List<String> names = new ArrayList<>(names(image.get()));
     image.get().path("RepoDigests").forEach(name -> names.add(name.asText()));
     names.add(id);
-    names.forEach(this::removeName);
+    requireRoomForPodman();
+    Optional<EngineRefusal> noSpace = Optional.empty();
+    for (String name : names) {
+      try {
+        removeName(name);
+      } catch (EngineRefusal refused) {
+        // Docker fails to save its list of names, but has dropped the name. The last call needs no space, and frees some.
+        if (!refused.answer().contains(NO_SPACE) || EngineInfo.isPodman(engine)) {
+          throw refused;
+        }
+        noSpace = Optional.of(refused);
+      }
+    }
     boolean gone = inspect(id).isEmpty();
     if (gone) {
       saved.forget(id);
+    } else if (noSpace.isPresent()) {
+      throw noSpace.get();
     }
     return gone;
+  }
+
+  /** If Podman cannot save its list of images, it forgets the image and keeps the files. */
+  private void requireRoomForPodman() {
+    if (EngineInfo.isPodman(engine) && engine.isOnThisMachine()) {
+      File root = new File(engine.json("/info").path("DockerRootDir").asText());
+      if (root.getTotalSpace() > 0 && root.getFreeSpace() < PODMAN_NEEDS_BYTES) {
+        throw new IllegalStateException("Podman needs 1 MiB at " + root + " to remove an image: free some space there");
+      }
+    }
   }
 
   void removeName(String name) {

@@ -134,8 +134,9 @@ final class ImageRequestHandler implements OfferedImages {
     Set<String> used = images.used();
     NodeImages.Builder list = NodeImages.newBuilder();
     Predicate<JsonNode> inRegistry = images.inRegistry();
-    images.all().forEach(image -> list.addImages(
-        stored(image).setInUse(used.contains(EngineImages.id(image))).setInRegistry(inRegistry.test(image))));
+    Set<String> bases = images.bases();
+    images.all().forEach(image -> list.addImages(stored(image).setInUse(used.contains(EngineImages.id(image)))
+        .setInRegistry(inRegistry.test(image)).setIsBase(bases.contains(EngineImages.id(image)))));
     return list.build();
   }
 
