@@ -35,8 +35,11 @@ import io.swarmd.swarmctl.volume.VolumeCommands;
 import io.swarmd.swarmctl.watch.WatchCommand;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
@@ -47,6 +50,10 @@ import java.util.logging.LogManager;
 public final class SwarmctlMain {
 
   private static final String NAME = "swarmctl";
+  /** Bits of the mode of a file, as in inode(7). */
+  private static final int FILE_TYPE = 0xf000;
+  private static final int PIPE = 0x1000;
+  private static final int SOCKET = 0xc000;
   private static final List<Example> FIRST_STEPS = List.of(
       new Example("swarmctl node ls", "the machines of the swarm"),
       new Example("swarmctl service create --name web --image nginx --replicas 3 --wait", "run three containers"),
@@ -75,7 +82,23 @@ public final class SwarmctlMain {
     PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
     CommandContext session = new CommandContext(System.in, out, err, System::getenv, new Destination(System::getenv)::connect,
         Instant::now, System::nanoTime, Thread::sleep);
-    return program(session).run(arguments);
+    int code = program(session).run(arguments);
+    // Keys or a dump that a full disk has cut off must not count as saved.
+    if (code == 0 && out.checkError() && !writesToProgram()) {
+      err.println("Error: cannot write to standard output: the disk may be full");
+      return Program.FAILED;
+    }
+    return code;
+  }
+
+  /** A program such as {@code head} may stop reading when it has enough. */
+  private static boolean writesToProgram() {
+    try {
+      int type = (int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & FILE_TYPE;
+      return type == PIPE || type == SOCKET;
+    } catch (IOException | UnsupportedOperationException unknown) {
+      return true;
+    }
   }
 
   /** Creates the command line with the given I/O, clock and connections. */

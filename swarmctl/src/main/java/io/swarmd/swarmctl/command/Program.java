@@ -22,7 +22,7 @@ public final class Program {
   static final Flag HOST = Flag.text("--host", "Docker API to connect to instead, as a user: tcp://HOST:PORT or unix:///PATH")
       .shorthand("-H");
   /** The exit code for errors that scripts for SwarmKit's program expect. */
-  private static final int FAILED = 255;
+  public static final int FAILED = 255;
   private static final String SOCKET_VARIABLE = "SWARM_SOCKET";
   private static final String NO_RESOLVE = "--no-resolve";
 

@@ -1,0 +1,31 @@
+package io.swarmd.swarmctl;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** Standard output of the real process takes nothing. */
+class LostOutputTest {
+
+  private final ProcessBuilder version = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+      "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"), SwarmctlMain.class.getName(),
+      "version");
+
+  @Test
+  void fullDiskFailsTheCommand() throws IOException, InterruptedException {
+    Process process = version.redirectOutput(new File("/dev/full")).start();
+    assertThat(process.getErrorStream()).asString(UTF_8).contains("cannot write to standard output");
+    assertThat(process.waitFor()).isEqualTo(255);
+  }
+
+  @Test
+  void readerThatHasEnoughIsNoFailure() throws IOException, InterruptedException {
+    Process process = version.start();
+    process.getInputStream().close();
+    assertThat(process.waitFor()).isZero();
+  }
+}
