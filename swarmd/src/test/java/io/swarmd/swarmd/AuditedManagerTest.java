@@ -24,9 +24,13 @@ import io.swarmd.api.v1.ApplyPolicyRequest;
 import io.swarmd.api.v1.AuditEvent;
 import io.swarmd.api.v1.AuditGrpc;
 import io.swarmd.api.v1.AuditReportsGrpc;
+import io.swarmd.api.v1.BackupGrpc;
 import io.swarmd.api.v1.ReadAuditRequest;
+import io.swarmd.api.v1.TakeBackupRequest;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
+import io.swarmd.api.v1.VolumeBackupRequest;
+import io.swarmd.api.v1.VolumeBackupsGrpc;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.NodeChannels;
@@ -90,6 +94,13 @@ class AuditedManagerTest {
       assertThatThrownBy(() -> read(as("bob", root))).hasMessageStartingWith("PERMISSION_DENIED");
       assertThatThrownBy(() -> AuditReportsGrpc.newBlockingStub(erin).reportEvent(AuditEvent.getDefaultInstance()))
           .hasMessageContaining("users may not write the audit log");
+
+      BackupGrpc.newBlockingStub(erin).takeBackup(TakeBackupRequest.getDefaultInstance()).forEachRemaining(_ -> { });
+      assertThatThrownBy(() -> VolumeBackupsGrpc.newBlockingStub(alice)
+          .readDump(VolumeBackupRequest.newBuilder().setVolume("pay_db").build()).next()).hasMessageStartingWith("PERMISSION");
+      await().atMost(PATIENCE).untilAsserted(() -> assertThat(read(erin))
+          .containsOnlyOnce("erin 198.51.100.7 read cluster  a backup")
+          .anyMatch(line -> line.startsWith("alice 198.51.100.7 refused ReadDump volume pay_db")));
     }
   }
 

@@ -59,6 +59,17 @@ class OneOffCommandsTest {
         .extracting(service -> service.getSpec().getAnnotations().getName()).containsExactly("web");
   }
 
+  @Test
+  void theAuditLogNamesTheProgramButNoArgument() {
+    swarmctl("", "service", "create", "--name", "web", "--replicas", "0", "host", "sleep", "1000");
+    await().until(() -> swarmctl("admins: [erin]", "access", "apply", "-").code() == 0);
+    swarmctl("", "service", "run", "web", "--", "echo", "hunter2");
+    swarmctl("", "service", "run", "--entrypoint", "printf", "web", "--", "hunter2");
+
+    await().untilAsserted(() -> assertThat(swarmctl("", "audit").output()).doesNotContain("hunter2")
+        .containsPattern("exec task web-run-\\S+  echo\n").containsPattern("exec task web-run-\\S+  printf\n"));
+  }
+
   private Ended swarmctl(String input, String... arguments) {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     ByteArrayOutputStream errors = new ByteArrayOutputStream();

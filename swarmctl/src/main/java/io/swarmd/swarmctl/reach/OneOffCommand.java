@@ -67,7 +67,7 @@ public final class OneOffCommand {
     Service job = in.control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build()).getService();
     Thread atExit = new Thread(() -> remove(in, job));
     Runtime.getRuntime().addShutdownHook(atExit);
-    try (TaskConnection line = connect(in, job, OpenConnection.newBuilder().setPurpose("run " + words.getFirst())
+    try (TaskConnection line = connect(in, job, OpenConnection.newBuilder().setPurpose("one-off command")
         .setCommand(settings.toBuilder().clearEnvironment().clearUser().clearDirectory()))) {
       ExecCommand.follow(in, line);
     } finally {

@@ -38,7 +38,6 @@ final class VolumeBackupCommands {
   private static final Duration LOOK = Duration.ofMillis(300);
   /** About as many looks as an election and the leader's start may take. */
   private static final int MOST_MISSES = 20;
-  private static final int SHORT_ID = 8;
 
   private static final Listing<BackupSnapshot> BACKUPS = Listing.<BackupSnapshot>of(2, VolumeBackupCommands::id, Output::json)
       .column("ID", VolumeBackupCommands::id)
@@ -73,7 +72,7 @@ final class VolumeBackupCommands {
   }
 
   private static String id(BackupSnapshot snapshot) {
-    return snapshot.getId().substring(0, Math.min(SHORT_ID, snapshot.getId().length()));
+    return VolumeBackup.shortId(snapshot.getId());
   }
 
   private static Instant time(BackupSnapshot snapshot) {

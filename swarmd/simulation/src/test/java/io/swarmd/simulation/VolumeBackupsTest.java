@@ -153,7 +153,7 @@ class VolumeBackupsTest {
     String next = cluster.workers().stream().map(SimulatedWorker::nodeId).filter(id -> !id.equals(old)).findFirst().orElseThrow();
     VolumeBackupState restoring = state().toBuilder()
         .setRun(VolumeRun.newBuilder().setId("r").setStep(Step.FETCH).setSnapshot("s")
-        .setSpare("data.before").setNodeId(next).setPlan(VolumeBackupPlan.newBuilder().setTarget("offsite"))).build();
+        .setSpare("data.before-1").setNodeId(next).setPlan(VolumeBackupPlan.newBuilder().setTarget("offsite"))).build();
     store().update(tx ->
         tx.update(Table.RESOURCE, VolumeBackup.resource(restoring, tx.get(Table.RESOURCE, VolumeBackup.id("data")))));
     reach(Step.SWAP);
@@ -165,6 +165,7 @@ class VolumeBackupsTest {
     assertThat(state().getReplacedList()).hasSize(2)
         .allMatch(data -> Duration.between(environment.now(), WireTime.instant(data.getUntil())).toHours() == 23);
     assertThat(nodes.removed).isEmpty();
+    assertThat(BackedUpVolumes.status("data.before-1", store().view(), environment.now())).startsWith("left by a restore, stays");
 
     cluster.leader().orElseThrow().store().orElseThrow().update(tx -> {
       VolumeBackupState.Builder due = BackedUpVolumes.state("data", tx).orElseThrow().toBuilder();
@@ -172,7 +173,7 @@ class VolumeBackupsTest {
       return tx.update(Table.RESOURCE, VolumeBackup.resource(due.build(), tx.get(Table.RESOURCE, VolumeBackup.id("data"))));
     });
     pass(WHILE);
-    assertThat(nodes.removed).containsExactlyInAnyOrder("data.before on " + next, "data on " + old);
+    assertThat(nodes.removed).containsExactlyInAnyOrder("data.before-1 on " + next, "data on " + old);
     assertThat(state().getReplacedList()).isEmpty();
   }
 

@@ -40,7 +40,8 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
   private static final int PART_CHARACTERS = 64 << 10;
   private static final int BARRIER_SECONDS = 2;
   private static final int STALLED_MINUTES = 10;
-  private static final Set<String> KINDS_OF_TEAMS = Set.of("service", "task", "network", "secret", "config", "volume");
+  private static final Set<String> KINDS_OF_TEAMS =
+      Set.of("service", "task", "network", "secret", "config", "volume", BackupEntries.TARGET);
 
   private final Store store;
   private final AuditLog audit;

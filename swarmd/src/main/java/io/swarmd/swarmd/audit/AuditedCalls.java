@@ -17,10 +17,14 @@ import io.swarmd.api.v1.AuditEvent;
 import io.swarmd.api.v1.AuditEvent.Action;
 import io.swarmd.api.v1.LoginGrpc;
 import io.swarmd.api.v1.OpenConnection;
+import io.swarmd.api.v1.TakeBackupRequest;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.ToTask;
+import io.swarmd.api.v1.VolumeBackupRequest;
+import io.swarmd.api.v1.VolumeBackupsGrpc;
 import io.swarmd.controlapi.call.Author;
 import io.swarmd.identity.Caller;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.service.Stack;
 import io.swarmd.proto.AuditReporter;
 import io.swarmd.proto.CallingUser;
@@ -31,16 +35,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Audits users' rejected calls, and connections to tasks, on the manager that receives them. It must run before any interceptor
- * that rejects or forwards. It also records the method name for the author of a change.
+ * Audits users' rejected calls, connections to tasks and reads of backups, on the manager that receives them. It must run before
+ * any interceptor that rejects or forwards. It also records the method name for the author of a change.
  */
 public final class AuditedCalls implements ServerInterceptor {
 
   /** Calls of Docker's API that only look at a container, or go on with a command that was reported. */
   private static final Pattern NO_ACT =
       Pattern.compile("(/v[0-9.]+)?/(containers/[^/]+/(json|logs|stats|top|changes|resize|wait)|exec/[^/]+/(json|start|resize))");
+  /** An entrypoint may take the first word of a one-off command as an argument. */
+  private static final Pattern PROGRAM = Pattern.compile("[\\w./][\\w./-]*");
 
   private final Store store;
   private final AuditReporter reporter;
@@ -78,7 +85,7 @@ public final class AuditedCalls implements ServerInterceptor {
   /** Only the program of a command is named: its arguments may hold passwords. */
   private void reportConnection(OpenConnection open, ToTask part, Context call) {
     if (part.hasOpen() && open.hasCommand()) {
-      report(Action.EXEC, open.getCommand().getWordsList().stream().findFirst().orElse("").strip().split("\\s")[0], open, call);
+      report(Action.EXEC, program(open), open, call);
     } else if (part.hasOpen() && open.hasPort()) {
       report(Action.PORT_FORWARD, "port " + Integer.toUnsignedString(open.getPort()), open, call);
     } else if (part.hasCall() && open.hasEngine()) {
@@ -91,6 +98,28 @@ public final class AuditedCalls implements ServerInterceptor {
     }
   }
 
+  /** The words of a one-off command are in its task. */
+  private String program(OpenConnection open) {
+    if (open.getCommand().getWordsCount() > 0) {
+      return open.getCommand().getWords(0).strip().split("\\s")[0];
+    }
+    return store.view().get(Table.TASK, open.getTaskId()).map(task -> task.getSpec().getContainer())
+        .flatMap(container -> Stream.concat(container.getCommandList().stream(), container.getArgsList().stream())
+            .filter(word -> !word.isEmpty()).findFirst())
+        .filter(PROGRAM.asMatchPredicate()).orElse("");
+  }
+
+  /** Called with the first answer, so that a read that fails halfway has a line too. */
+  private void reportRead(Object request, String method, Context call) {
+    if (method.equals(VolumeBackupsGrpc.getReadDumpMethod().getFullMethodName()) && request instanceof VolumeBackupRequest dump) {
+      reporter.report(Author.of(call).toBuilder().setAction(Action.READ).setKind(Table.VOLUME.name()).setName(dump.getVolume())
+          .setDetail("dump " + VolumeBackup.shortId(dump.getSnapshot())).build());
+    } else if (request instanceof TakeBackupRequest) {
+      reporter.report(
+          Author.of(call).toBuilder().setAction(Action.READ).setKind(Table.CLUSTER.name()).setDetail("a backup").build());
+    }
+  }
+
   private void report(Action action, String detail, OpenConnection open, Context call) {
     AuditEvent.Builder event = Author.of(call).toBuilder().setAction(action).setDetail(detail);
     name(event, Table.TASK, open.getTaskId());
@@ -99,6 +128,10 @@ public final class AuditedCalls implements ServerInterceptor {
 
   /** Names the object of a request: the stored one whose id it has, or else the one that its spec describes. */
   private void name(AuditEvent.Builder event, Message request) {
+    if (request instanceof VolumeBackupRequest backup) {
+      event.setKind(Table.VOLUME.name()).setName(backup.getVolume());
+      return;
+    }
     for (Map.Entry<FieldDescriptor, Object> field : request.getAllFields().entrySet()) {
       for (Table<?> table : Table.ALL) {
         if (field.getKey().getName().equals(table.name() + "_id") && field.getValue() instanceof String id) {
@@ -131,10 +164,20 @@ public final class AuditedCalls implements ServerInterceptor {
     private final Context context;
     private volatile Object request;
     private volatile boolean failed;
+    private volatile boolean answered;
 
     Watched(ServerCall<Q, A> call, Context context) {
       super(call);
       this.context = context;
+    }
+
+    @Override
+    public void sendMessage(A message) {
+      if (!answered) {
+        answered = true;
+        reportRead(request, getMethodDescriptor().getFullMethodName(), context);
+      }
+      super.sendMessage(message);
     }
 
     @Override

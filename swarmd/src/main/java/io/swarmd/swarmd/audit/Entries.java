@@ -67,6 +67,10 @@ final class Entries {
       return List.of(event(note, transaction.version()));
     }
     List<Change<?>> all = transaction.changes().stream().filter(change -> !AuditNote.isPart(change)).toList();
+    Optional<Line> ofBackups = BackupEntries.describe(signed(note, transaction.version()), all, transaction.after());
+    if (ofBackups.isPresent()) {
+      return List.of(ofBackups.get());
+    }
     List<Change<?>> main = all.stream().filter(change -> !isBookkeeping(change)).toList();
     return (main.isEmpty() ? all : main).stream()
         .map(change -> describe(signed(note, transaction.version()), change, transaction)).toList();

@@ -17,13 +17,17 @@ import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.AccessToken;
 import io.swarmd.api.v1.AuditEvent;
 import io.swarmd.api.v1.AuditEvent.Action;
+import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.ReadAuditRequest;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
+import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.backup.TargetSecrets;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.service.Stack;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
@@ -236,6 +240,31 @@ class AuditLogTest {
     policy.getTeamsBuilder(0).addPortsBuilder().setFirst(8100).setLast(8199);
     change(tx -> put(tx, Table.RESOURCE, new Policy(policy.build()).toResource(Optional.empty())));
     assertThat(texts(0).getLast()).contains("team shop ports", "8100-8199").doesNotContain("first");
+  }
+
+  @Test
+  void callsForBackupsNameTheirVolumeOrTargetAndItsTeamReadsThem() throws IOException {
+    applyPolicy();
+    Secret target = TargetSecrets.secret(BackupTarget.newBuilder().setName("shop_off").setRepository("s3:host/shop")
+        .setPassword("hunter2").build());
+    change(BY_ALICE.toBuilder().setCall("AddBackupTarget").build(), tx -> tx.create(Table.SECRET, target));
+    VolumeBackupState.Builder state = VolumeBackupState.newBuilder().setVolume("shop_db");
+    state.getRunBuilder().getPlanBuilder().setTarget("shop_off");
+    change(BY_ALICE.toBuilder().setCall("BackUpVolume").build(), tx -> {
+      tx.create(Table.EXTENSION, VolumeBackup.EXTENSION);
+      tx.create(Table.RESOURCE, VolumeBackup.resource(state.build(), Optional.empty()));
+    });
+    state.getRunBuilder().setSnapshot("0123456789abcdef").setNodeId("w1");
+    change(BY_ALICE.toBuilder().setCall("RestoreVolume").build(),
+        tx -> put(tx, Table.RESOURCE, VolumeBackup.resource(state.build(), Optional.empty())));
+    change(BY_ALICE.toBuilder().setCall("RemoveBackupTarget").build(), tx -> tx.delete(Table.SECRET, target.getId()));
+
+    assertThat(lines(1)).filteredOn(line -> AuditService.fits(line, ReadAuditRequest.newBuilder().setStack("shop").build(),
+            POLICY.rightsOf(ALICE)))
+        .map(line -> line.text().replace("alice 198.51.100.7 ", "")).containsExactly(
+            "create backup-target shop_off  s3:host/shop", "backup volume shop_db  to shop_off",
+            "restore volume shop_db  backup 01234567 from shop_off on node w1", "remove backup-target shop_off  s3:host/shop");
+    assertThat(json(1)).hasSize(5).noneMatch(line -> line.contains("hunter2"));
   }
 
   @Test

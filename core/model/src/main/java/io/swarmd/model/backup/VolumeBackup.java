@@ -27,7 +27,12 @@ public final class VolumeBackup {
   public static final String TAG = "swarmd-volume";
   /** The further tag of a dump, and the name of its file. */
   public static final String DUMP = "dump";
+  /** With a time after it, this makes the name of the volume that keeps what a restore has replaced. */
+  public static final String BEFORE = ".before-";
+  /** The exit code follows, and then what the command wrote to standard error. */
+  public static final String DUMP_FAILED = "the dump command ended with ";
 
+  private static final int SHORT_ID = 8;
   private static final Duration OVERDUE = Duration.ofHours(1);
   /** The first backup of a large volume takes long. */
   private static final Duration OVERDUE_WHILE_BUSY = Duration.ofHours(12);
@@ -36,6 +41,11 @@ public final class VolumeBackup {
 
   public static String id(String volume) {
     return KIND + VolumeHome.id(volume).substring(VolumeHome.KIND.length());
+  }
+
+  /** The id of a snapshot, as restic lists it. */
+  public static String shortId(String snapshot) {
+    return snapshot.substring(0, Math.min(SHORT_ID, snapshot.length()));
   }
 
   /** Empty for other resources. */

@@ -15,6 +15,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.home.Homes;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -27,6 +28,17 @@ public final class BackedUpVolumes {
 
   public static Optional<VolumeBackupState> state(String volume, StoreView view) {
     return view.get(Table.RESOURCE, VolumeBackup.id(volume)).flatMap(VolumeBackup::of);
+  }
+
+  /** For {@code volume ls}; empty if there is nothing to say. */
+  public static String status(String volume, StoreView view, Instant now) {
+    int end = volume.lastIndexOf(VolumeBackup.BEFORE);
+    return state(volume, view).map(state -> VolumeBackup.status(state, now))
+        .or(() -> end < 0 ? Optional.empty() : state(volume.substring(0, end), view).stream()
+            .flatMap(state -> state.getReplacedList().stream()).filter(data -> data.getVolume().equals(volume)).findFirst()
+            .filter(_ -> Homes.named(volume, view).isEmpty())
+            .map(data -> "left by a restore, stays until " + Instant.ofEpochSecond(data.getUntil().getSeconds())))
+        .orElse("");
   }
 
   public static Collection<Resource> resources(StoreView view) {

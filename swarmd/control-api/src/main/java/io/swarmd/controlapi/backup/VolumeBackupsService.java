@@ -145,7 +145,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     calls.writeAsync(observer, () -> {
       checkOwn(request.getVolume());
       VolumeRun.Builder run = newRun().setStep(VolumeRun.Step.FETCH).setSnapshot(request.getSnapshot())
-          .setSpare(request.getVolume() + ".before-" + STAMP.format(environment.now()));
+          .setSpare(request.getVolume() + VolumeBackup.BEFORE + STAMP.format(environment.now()));
       return _ -> {
         BackupTarget target = target(request, store.view());
         node(request, store.view());

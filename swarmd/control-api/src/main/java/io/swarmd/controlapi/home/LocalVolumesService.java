@@ -12,7 +12,6 @@ import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
-import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.release.Need;
 import io.swarmd.model.sticky.VolumeHome;
@@ -88,7 +87,7 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
     names.addAll(copies.keySet());
     VolumeUses uses = new VolumeUses(view);
     names.forEach(name -> response.addVolumes(uses.describe(name).addAllCopies(copies.getOrDefault(name, List.of()))
-        .setBackup(BackedUpVolumes.state(name, view).map(state -> VolumeBackup.status(state, environment.now())).orElse(""))
+        .setBackup(BackedUpVolumes.status(name, view, environment.now()))
         .setOwned(rights.owns(VolumeNames.owner(name)))));
     return response.build();
   }
