@@ -3,6 +3,7 @@ package io.swarmd.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.Mount;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.Service;
@@ -10,10 +11,15 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.Notice;
+import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.WebhookSettings;
 import io.swarmd.controlapi.ControlService;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.backup.TargetSecrets;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.problem.ServiceProblems;
@@ -21,6 +27,7 @@ import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.secret.InternalSecrets;
+import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.simulation.cluster.Cluster;
 import io.swarmd.simulation.cluster.SimulatedManager;
 import io.swarmd.simulation.machine.TaskBehavior;
@@ -29,6 +36,7 @@ import io.swarmd.simulation.observe.Observer;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.backup.BackedUpVolumes;
 import io.swarmd.store.simulated.LogFaults;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,6 +137,27 @@ class ProblemsTest {
     behave(TaskBehavior.CALM);
     pass(300);
     assertThat(lines).hasSize(2).last().isEqualTo("OK again: service web");
+  }
+
+  @Test
+  void whatADumpCommandHasPrintedStaysInTheSwarm() {
+    create("db", spec -> {
+      spec.getReplicatedBuilder().setReplicas(0);
+      spec.getTaskBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.Type.VOLUME).setSource("data")
+          .setTarget("/data").getVolumeOptionsBuilder().putLabels(BackupLabels.SCHEDULE, "@yearly");
+    });
+    pass(5);
+    cluster.leader().flatMap(SimulatedManager::store).orElseThrow().update(tx -> {
+      VolumeBackupState.Builder state = BackedUpVolumes.state("data", tx).orElseThrow().toBuilder();
+      state.getLastBackupBuilder().setError(VolumeBackup.DUMP_FAILED + "1: wrong password hunter2");
+      tx.create(Table.SECRET, TargetSecrets.secret(BackupTarget.newBuilder().setName("offsite").build()));
+      tx.create(Table.EXTENSION, VolumeHome.EXTENSION);
+      tx.create(Table.RESOURCE, VolumeHome.undecided("data").resource(Optional.empty()));
+      return tx.update(Table.RESOURCE, VolumeBackup.resource(state.build(), tx.get(Table.RESOURCE, VolumeBackup.id("data"))));
+    });
+    pass(60);
+    assertThat(lines).containsExactly("Needs a look: backup of volume data: the backup failed: the dump command ended with 1");
+    assertThat(BackedUpVolumes.status("data", view(), environment.now())).endsWith("hunter2");
   }
 
   @Test

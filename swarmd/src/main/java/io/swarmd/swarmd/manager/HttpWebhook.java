@@ -61,6 +61,8 @@ record HttpWebhook(Executor workers, Duration timeout) implements WebhookSender 
   private Optional<String> post(WebhookSettings to, String body) {
     URI url = URI.create(to.getUrl());
     HttpRequest.Builder request = HttpRequest.newBuilder(url).timeout(timeout).header("Content-Type", "application/json")
+        // Discord may block the default names of HTTP libraries.
+        .header("User-Agent", "swarmd")
         // With these, ntfy shows the member "message" and not all of the JSON.
         .header("X-Template", "yes").header("X-Message", "{{.message}}").POST(BodyPublishers.ofString(body));
     if (url.getUserInfo() != null) {

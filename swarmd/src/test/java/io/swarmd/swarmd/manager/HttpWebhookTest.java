@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -64,6 +65,12 @@ class HttpWebhookTest {
     assertThat(body.get("content").asText()).matches("```\n[^`\n]+\n```");
     assertThat(body.at("/allowed_mentions/parse").toString()).isEqualTo("[]");
     assertThat(body.at("/problems/0").toString()).contains("\"number\":7", "\"state\":\"began\"", "\"id\":\"s1\"");
+  }
+
+  @Test
+  void manyEndsWithLongErrorsMakeSeveralMessages() {
+    Notice ended = Notice.newBuilder().setEnded(true).setProblem(ProblemRules.of("node", "n", "w", "\u20ac".repeat(300))).build();
+    assertThat(Webhook.nextMessage(WebhookSettings.getDefaultInstance(), Collections.nCopies(100, ended))).hasSize(8);
   }
 
   @Test

@@ -20,6 +20,9 @@ public final class Webhook {
 
   /** Discord takes 2,000 characters, and ntfy 4,096 bytes. */
   private static final int MOST_BYTES = 1800;
+  /** The JSON has each notice whole, also if its line is short, and ntfy refuses a large body. */
+  private static final int MOST_NOTICES = 20;
+  private static final int MOST_NOTICE_BYTES = 8000;
 
   private Webhook() {}
 
@@ -34,18 +37,27 @@ public final class Webhook {
   /** The oldest notices, as many as fit into one message. */
   public static List<Notice> nextMessage(WebhookSettings to, List<Notice> pending) {
     int count = Math.min(1, pending.size());
-    while (count < pending.size()
-        && text(to, pending.subList(0, count + 1)).getBytes(StandardCharsets.UTF_8).length <= MOST_BYTES) {
+    while (count < pending.size() && fit(to, pending.subList(0, count + 1))) {
       count++;
     }
     return List.copyOf(pending.subList(0, count));
   }
 
+  private static boolean fit(WebhookSettings to, List<Notice> notices) {
+    return notices.size() <= MOST_NOTICES && notices.stream().mapToInt(Notice::getSerializedSize).sum() <= MOST_NOTICE_BYTES
+        && text(to, notices).getBytes(StandardCharsets.UTF_8).length <= MOST_BYTES;
+  }
+
   /** One line for each. */
   public static String text(WebhookSettings to, List<Notice> notices) {
-    return notices.stream().map(notice -> line(to, notice.getEnded() ? "OK again: " + subject(notice.getProblem())
+    return notices.stream().map(notice -> line(to, notice.getEnded() ? "OK again: " + endedSubject(notice.getProblem())
         : "Needs a look: " + subject(notice.getProblem()) + ": " + notice.getProblem().getText()))
         .collect(Collectors.joining("\n"));
+  }
+
+  /** Other managers may have failed since the problem began, so its end names none. */
+  private static String endedSubject(Problem problem) {
+    return problem.getKind().equals(ProblemRules.MANAGERS) ? "the managers" : subject(problem);
   }
 
   public static String testText(WebhookSettings to) {

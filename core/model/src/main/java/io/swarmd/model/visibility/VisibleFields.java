@@ -8,6 +8,7 @@ import com.google.protobuf.UnknownFieldSet;
 import io.swarmd.api.WatchMessage;
 import io.swarmd.api.v1.ScheduledCommands;
 import io.swarmd.api.v1.ServiceVersions;
+import io.swarmd.model.backup.VolumeBackup;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -153,7 +154,8 @@ public final class VisibleFields {
       UpdateStatus message
       """);
   private static final Pattern CONTENT = Pattern.compile(
-      "(?s)(?<=unhealthy container).*|(?<=\\bexec): \".*|(?<=executable file) `.*|(?<=\\bcommand) \".*");
+      "(?s)(?<=unhealthy container).*|(?<=\\bexec): \".*|(?<=executable file) `.*|(?<=\\bcommand) \".*"
+          + "|(?<=" + VolumeBackup.DUMP_FAILED + "-?\\d{1,10}): .*");
 
   private static final Filter FOR_USERS = new Filter(VisibleFields::isForUsers, false);
   private static final Filter FOR_VIEWERS = new Filter(
@@ -187,6 +189,11 @@ public final class VisibleFields {
   /** Like {@link #of}, for those who may see an object but not its contents. Also takes the payloads of services' resources. */
   public static <M extends Message> M forViewers(M message) {
     return FOR_VIEWERS.apply(message);
+  }
+
+  /** Cuts an error off where it begins to repeat a command or what that has printed. Both may hold passwords. */
+  public static String withoutOutput(String error) {
+    return CONTENT.matcher(error).replaceFirst("");
   }
 
   /** Returns all listed fields, as {@code Message.field}. */
@@ -239,7 +246,7 @@ public final class VisibleFields {
         if (isHidden(field)) {
           shown.clearField(field);
         } else if (mayHaveOutput(field)) {
-          shown.setField(field, CONTENT.matcher((String) message.getField(field)).replaceFirst(""));
+          shown.setField(field, withoutOutput((String) message.getField(field)));
         } else if (field.isRepeated()) {
           shown.setField(field, ((List<?>) message.getField(field)).stream()
               .map(part -> mayHaveCommands(field) ? withoutCommand((Message) part) : apply((Message) part)).toList());

@@ -12,6 +12,7 @@ import io.swarmd.api.Cluster;
 import io.swarmd.api.Object;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
+import io.swarmd.model.problem.ProblemRules;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -107,6 +108,8 @@ class VisibleFieldsTest {
       Task.Builder task = Task.newBuilder();
       task.getStatusBuilder().setErr(error.formatted("mysql --password=" + SECRET));
       assertThat(VisibleFields.forViewers(task.build()).getStatus().getErr()).isNotEmpty().doesNotContain(SECRET);
+      assertThat(VisibleFields.withoutOutput(ProblemRules.of("service", "s", "web", task.getStatus().getErr()).getText()))
+          .as("for the webhook").doesNotContain(SECRET);
     }
   }
 

@@ -16,6 +16,7 @@ import io.swarmd.model.problem.ServiceProblems;
 import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
@@ -215,7 +216,8 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
       if (from.isAfter(now)) {
         enqueueAt(key, from);
       } else {
-        present.put(problem.getId(), problem);
+        // Messages leave the swarm.
+        present.put(problem.getId(), problem.toBuilder().setText(VisibleFields.withoutOutput(problem.getText())).build());
       }
     }
     Set<String> before = found.getOrDefault(key, Set.of());

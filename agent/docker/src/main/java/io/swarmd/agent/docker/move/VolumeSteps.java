@@ -20,6 +20,7 @@ import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.text.VisibleText;
+import io.swarmd.model.visibility.VisibleFields;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -95,8 +96,8 @@ public final class VolumeSteps {
         return "";
       } catch (IOException | RuntimeException failure) {
         String reason = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
-        log.warn("volume {}: {}", call.getVolume(),
-            VisibleText.value(VolumeBackup.failure(call.getRun().toBuilder().setError(reason).build())));
+        log.warn("volume {}: {}", call.getVolume(), VisibleText.value(
+            VolumeBackup.failure(call.getRun().toBuilder().setError(VisibleFields.withoutOutput(reason)).build())));
         return reason;
       }
     });
@@ -219,7 +220,7 @@ public final class VolumeSteps {
       try {
         int exitCode = command.listen(this).orElse(-1);
         if (exitCode != 0) {
-          throw new IOException("the dump command ended with " + exitCode
+          throw new IOException(VolumeBackup.DUMP_FAILED + exitCode
               + (errors.isEmpty() ? "" : ": " + errors.toString().strip().replaceAll("\\s+", " ")));
         }
         if (isEmpty) {
