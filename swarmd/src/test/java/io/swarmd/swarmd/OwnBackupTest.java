@@ -35,7 +35,8 @@ class OwnBackupTest {
       Path served = Files.move(socket, base.resolve("served.sock"));
       try (ServerSocketChannel other = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
         other.bind(UnixDomainSocketAddress.of(socket));
-        await().ignoreExceptions().until(() -> backups.requestSwarmBackup(RequestSwarmBackupRequest.getDefaultInstance()) != null);
+        await().ignoreExceptions()
+            .until(() -> backups.requestSwarmBackup(RequestSwarmBackupRequest.getDefaultInstance()) != null);
         other.accept().close();
         Files.move(served, socket, StandardCopyOption.ATOMIC_MOVE);
       }
