@@ -4,9 +4,16 @@ import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import com.google.protobuf.Any;
+import io.swarmd.api.GetResourceRequest;
+import io.swarmd.api.Resource;
+import io.swarmd.api.UpdateResourceRequest;
+import io.swarmd.api.v1.ReplacedData;
+import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.Tools;
 import io.swarmd.testtools.engine.Daemon;
@@ -120,6 +127,19 @@ class VolumeBackupsSoakTest {
     await().atMost(LONG).ignoreExceptions().until(() -> in("shop_notes", "cat /data/note").orFail().strip(), "two"::equals);
     assertThat(report(swarmctl("volume", "ls", "--local").orFail())).contains("shop_notes.before-", "in use; backed up 2");
     assertThat(restic("dump --host shop_notes latest /_data/note").orFail().strip()).isEqualTo("three");
+    assertThat(swarmctl("volume", "ls", "--local").orFail()).contains("left by a restore, stays until");
+    endTheDay("shop_notes");
+    await().atMost(LONG).until(() -> !engines.of(nodeOf("shop_notes")).docker("volume", "ls").orFail().contains(".before-"));
+    assertThat(in("shop_notes", "cat /data/note").orFail().strip()).isEqualTo("two");
+  }
+
+  private void endTheDay(String volume) {
+    Resource stored = machines.swarm().api()
+        .getResource(GetResourceRequest.newBuilder().setResourceId(VolumeBackup.id(volume)).build()).getResource();
+    VolumeBackupState.Builder state = VolumeBackup.of(stored).orElseThrow().toBuilder();
+    state.getReplacedBuilderList().forEach(ReplacedData.Builder::clearUntil);
+    machines.swarm().api().updateResource(UpdateResourceRequest.newBuilder().setResourceId(stored.getId())
+        .setResourceVersion(stored.getMeta().getVersion()).setPayload(Any.pack(state.build())).build());
   }
 
   private void dumpThatFailsIsNoBackup() {
@@ -136,6 +156,13 @@ class VolumeBackupsSoakTest {
   private long backupOutlivesTheLeader() {
     swarmctl("volume", "backup", "shop_db").orFail();
     List<String> before = backups("shop_db");
+    // A home that is slow to come back counts as down, which rightly fails the backup.
+    Swarmd home = nodeOf("shop_db");
+    while (machines.leader() == home) {
+      home.stop();
+      home.start();
+      machines.awaitReady();
+    }
     long rows = awaitRowsAbove(awaitRowsAbove(0));
     Swarmd leader = machines.leader();
     Swarmd other = machines.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
@@ -248,6 +275,53 @@ class VolumeBackupsSoakTest {
     report(swarmctl("volume", "backup", "shop_db").orFail());
     onKeeper.apply(password + " restic -q --no-cache -r disk check --no-lock --read-data").orFail();
     restoreOutlivesTheHome(rows);
+  }
+
+  @Test
+  void membersHaveTheBackupsAndCommandsOfTheirTeamAlone() throws IOException {
+    Machine.needPrograms();
+    Tools.need("restic", "weed", "curl");
+    startSwarm(1);
+    swarmctl("access", "apply", Files.writeString(kept.resolve("access.yml"), """
+        viewers: [games]
+        teams:
+          shop: {members: [daemon], stacks: [shop], quota: {tasks: 2}}
+          pay: {members: [bin], stacks: [pay]}
+        """).toString()).orFail();
+    as("daemon", "backup target add shop_off " + repository() + " --keys " + keysFile()).orFail();
+    as("daemon", "stack deploy --wait --resolve-image never -c " + Files.writeString(kept.resolve("compose.yaml"), """
+        services:
+          db: {image: %s, command: [sleep, "9999"], stop_grace_period: 0s, volumes: ["db:/data", "files:/files"]}
+        volumes:
+          db: {labels: {swarmd.backup: "%s", swarmd.backup.how: cat /data/rows}}
+          files: {}
+        """.formatted(PythonImage.NAME, NEVER)) + " shop").orFail();
+    assertThat(as("daemon", "volume backup shop_db").text()).contains("ended with 1: cat: /data/rows");
+    assertThat(as("games", "volume ls").orFail()).contains("the backup failed").doesNotContain("/data/rows");
+    as("daemon", "service run shop_db -- sh -c 'echo row > /data/rows'").orFail();
+    as("daemon", "volume backup shop_db").orFail();
+    assertThat(as("daemon", "volume restore shop_db 2> /dev/null").orFail()).isEqualTo("row");
+    as("daemon", "volume backup shop_files").orFail();
+    as("daemon", "volume restore -f shop_files").orFail();
+
+    for (String other : List.of("bin", "games")) {
+      assertThat(List.of("volume backup shop_db", "volume restore shop_db", "backup target rm -f shop_off",
+          "service run shop_db -- cat /data/rows"))
+          .allSatisfy(line -> assertThat(as(other, line).text()).containsPattern("^Error: .*(may not|not found)"));
+    }
+    as("daemon", "service scale shop_db=2").orFail();
+    assertThat(as("daemon", "service run shop_db -- cat /data/rows").text()).contains("team shop: 2 of 2 tasks used");
+    assertThat(report(as("daemon", "audit").orFail())).containsSubsequence("create backup-target shop_off",
+        "exec task shop_db-run-", "backup volume shop_db  to shop_off", "daemon socket read volume shop_db  dump ",
+        "restore volume shop_files");
+    assertThat(as("bin", "audit").orFail()).doesNotContain("shop");
+  }
+
+  /** Runs swarmctl with an account of the machine, which may still open the files of the build and of this test. */
+  private Output as(String account, String line) {
+    return Output.of(machines.running().machine().command(List.of("sh", "-c", "setpriv --reuid=" + account
+        + " --regid=65534 --clear-groups --securebits=+no_setuid_fixup --inh-caps=+dac_override --ambient-caps=+dac_override "
+        + Checkout.file("bin/swarmctl") + " -H " + machines.running().dockerHost() + " " + line)), new byte[0], LONG);
   }
 
   private void newSwarmNeedsOnlyTheTarget(long rows) throws Exception {
