@@ -75,17 +75,22 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
 
   /** Blocks, and turns a failure into a refusal. */
   static <T> T withRestic(ResticWork<T> work) {
+    return withRestic(TURNS, work);
+  }
+
+  /** @param turns limits how many run at once */
+  static <T> T withRestic(Semaphore turns, ResticWork<T> work) {
     if (!Restic.isInstalled()) {
       throw Refusal.failedPrecondition(Restic.MISSING + " on the leader: install it on all managers");
     }
     try {
-      if (!TURNS.tryAcquire(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+      if (!turns.tryAcquire(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
         throw Refusal.of(Status.RESOURCE_EXHAUSTED, "the leader is busy with other backups: try again later");
       }
       try {
         return work.run();
       } finally {
-        TURNS.release();
+        turns.release();
       }
     } catch (IOException failure) {
       throw Refusal.failedPrecondition(String.valueOf(failure.getMessage()));

@@ -70,6 +70,8 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   private final Executor workers;
   private final Restic.Folders folders;
   private final StoredPolicy policy = new StoredPolicy();
+  /** A dump lasts as long as its reader wants, so it takes no turn from lists and restores. */
+  private final Semaphore dumpTurns = new Semaphore(4, true);
 
   /** @param workers compute and send the responses, and wait for restic */
   public VolumeBackupsService(Environment environment, Store store, ManagerGroup managers, Executor workers,
@@ -227,7 +229,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
         checkOwn(request.getVolume());
         BackupTarget target = target(request, store.view());
         requireSnapshot(request, target, true);
-        BackupTargetsService.withRestic(() -> {
+        BackupTargetsService.withRestic(dumpTurns, () -> {
           new Restic(target, folders)
               .run(Path.of("/"), reader, List.of("dump", "--no-lock", request.getSnapshot(), VolumeBackup.DUMP));
           return true;
