@@ -1,12 +1,15 @@
 package io.swarmd.swarmctl.volume;
 
 import io.grpc.StatusRuntimeException;
+import io.swarmd.api.Node;
 import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.ListVolumeBackupsResponse;
+import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.VolumeBackupRequest;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.node.NodeName;
 import io.swarmd.model.release.Need;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
@@ -23,6 +26,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The commands that back a volume up and restore it (docs/services/volume-backups.md). */
@@ -108,12 +112,14 @@ final class VolumeBackupCommands {
       printDump(in, request.build(), time(snapshot));
       return;
     }
-    if (in.given(NODE.name())) {
-      request.setNodeId(HomeCommands.node(in, in.text(NODE.name())).getId());
-    }
-    boolean replaces = LocalVolumes.stored(in).stream().anyMatch(volume -> volume.getName().equals(in.argument()));
+    Optional<Node> node = in.given(NODE.name()) ? Optional.of(HomeCommands.node(in, in.text(NODE.name()))) : Optional.empty();
+    node.map(Node::getId).ifPresent(request::setNodeId);
+    Optional<LocalVolume> present = LocalVolumes.stored(in).stream().filter(volume -> volume.getName().equals(in.argument()))
+        .findFirst();
+    boolean replaces = present.isPresent();
     if (replaces && !in.on(FORCE.name()) && !in.confirms("This stops the tasks of volume " + in.argument()
-        + ", and replaces its files by those of " + time(snapshot) + ". The present ones stay for a day.")) {
+        + ", and replaces its files by those of " + time(snapshot) + ". The present ones stay for a day."
+        + node.map(chosen -> moveOfHome(present.get(), chosen)).orElse(""))) {
       throw new CommandException("nothing was restored");
     }
     VolumeRun run = await(in, in.volumeBackups().restoreVolume(request.build()));
@@ -122,6 +128,13 @@ final class VolumeBackupCommands {
     if (replaces) {
       in.err().println("The files from before stay for a day: see \"swarmctl volume ls\".");
     }
+  }
+
+  /** The end of the question; empty if the home stays. */
+  static String moveOfHome(LocalVolume volume, Node chosen) {
+    return volume.getNodeId().equals(chosen.getId()) ? ""
+        : " Its home moves" + (volume.getNodeName().isEmpty() ? "" : " from " + volume.getNodeName()) + " to " + NodeName.of(chosen)
+            + ", and its tasks with it.";
   }
 
   private static void printDump(Invocation in, VolumeBackupRequest request, Instant time) {

@@ -28,10 +28,12 @@ import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.controlapi.access.AccessCheck;
 import io.swarmd.controlapi.access.AccessService;
 import io.swarmd.controlapi.backup.SwarmBackupsService;
+import io.swarmd.controlapi.backup.VolumeBackupsService;
 import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeHomesService;
 import io.swarmd.controlapi.problem.ProblemsService;
 import io.swarmd.controlapi.watch.WatchService;
+import io.swarmd.identity.restic.Restic;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.store.fixture.GivenGroup;
@@ -74,6 +76,7 @@ final class ControlFixture implements AutoCloseable {
           .addService(new ProblemsService(environment, store.store(), managers, Runnable::run, new HiddenProblems(route -> route),
               (to, _, _) -> CompletableFuture.completedFuture(Optional.of("status 404").filter(_ -> to.getUrl().endsWith("404")))))
           .addService(new SwarmBackupsService(environment, store.store(), managers, Runnable::run))
+          .addService(new VolumeBackupsService(environment, store.store(), managers, Runnable::run, Restic.Folders.NONE))
           .addService(new WatchService(environment, store.store()))
           .addService(streams.logs()).addService(streams.connections())
           .intercept(new AccessCheck(environment, store.store()))

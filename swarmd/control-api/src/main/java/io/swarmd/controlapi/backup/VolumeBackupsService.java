@@ -20,6 +20,7 @@ import io.swarmd.api.v1.VolumeBackupsGrpc;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.controlapi.home.VolumeUses;
 import io.swarmd.identity.restic.Restic;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.TeamNodes;
@@ -148,19 +149,20 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
       checkOwn(request.getVolume());
       VolumeRun.Builder run = newRun().setStep(VolumeRun.Step.FETCH).setSnapshot(request.getSnapshot())
           .setSpare(request.getVolume() + VolumeBackup.BEFORE + STAMP.format(environment.now()));
-      return _ -> {
+      return visible -> {
         BackupTarget target = target(request, store.view());
-        node(request, store.view());
+        node(request, store.view(), visible);
         return CompletableFuture.runAsync(() -> requireSnapshot(request, target, false), workers).thenApply(_ -> tx -> {
           Transaction all = Calls.unfiltered(tx);
-          return begin(all, request.getVolume(), run.setNodeId(node(request, all).getId())
+          return begin(all, request.getVolume(), run.setNodeId(node(request, all, tx).getId())
               .setPlan(VolumeBackupPlan.newBuilder().setTarget(target.getName())).build());
         });
       };
     });
   }
 
-  private static Node node(VolumeBackupRequest request, StoreView view) {
+  /** @param visible has the services that the caller may learn of */
+  private static Node node(VolumeBackupRequest request, StoreView view, StoreView visible) {
     String volume = request.getVolume();
     List<Node> able = view.all(Table.NODE).stream().filter(node -> BackedUpVolumes.withoutRestic(node).isEmpty()).toList();
     Optional<VolumeHome> home = Homes.named(volume, view).filter(its -> !its.isForgotten());
@@ -178,6 +180,11 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     if (Teams.policy(view).flatMap(rules -> rules.ownerOfName(volume))
         .filter(team -> !TeamNodes.constraints(team).stream().allMatch(constraint -> constraint.matches(node))).isPresent()) {
       throw Refusal.failedPrecondition("node " + NodeName.of(node) + " is not one of team " + Targets.team(volume, view));
+    }
+    if (home.filter(its -> its.nodeId().equals(node.getId())).isEmpty()) {
+      new VolumeUses(visible).constraintAgainst(volume, node).ifPresent(why -> {
+        throw Refusal.failedPrecondition(why + ": change the constraint first, or choose another node with --node");
+      });
     }
     // Without a home nothing says which tasks have to stop.
     if (Homes.named(volume, view).isEmpty() && view.all(Table.TASK).stream()

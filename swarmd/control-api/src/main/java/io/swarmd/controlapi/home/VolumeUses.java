@@ -1,11 +1,13 @@
 package io.swarmd.controlapi.home;
 
+import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.v1.LocalVolume;
+import io.swarmd.model.constraint.Constraint;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.service.ServiceMode;
@@ -25,14 +27,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** The services and tasks that mount each local volume and folder, in one state of the store. Reads all services. Immutable. */
-final class VolumeUses {
+public final class VolumeUses {
 
   private final StoreView view;
   /** Services by name, for each name of a volume. */
   private final Map<String, Map<String, Service>> services = new HashMap<>();
   private final Map<String, List<Task>> tasks = new HashMap<>();
 
-  VolumeUses(StoreView view) {
+  public VolumeUses(StoreView view) {
     this.view = view;
     for (Service service : view.all(Table.SERVICE)) {
       ServiceSpec spec = service.getSpec();
@@ -59,6 +61,18 @@ final class VolumeUses {
 
   List<Service> services(String name) {
     return List.copyOf(services.getOrDefault(name, Map.of()).values());
+  }
+
+  /** Says which constraint would keep a service down if the node were the home; empty if none would. */
+  public Optional<String> constraintAgainst(String name, Node node) {
+    return services(name).stream().map(Service::getSpec)
+        .filter(spec -> spec.getTask().getContainer().getMountsList().stream()
+            .anyMatch(mount -> VolumeNames.followsHome(mount, spec) && VolumeNames.mounted(mount, spec).contains(name)))
+        .flatMap(spec -> Constraint.parseOrNone(spec.getTask().getPlacement().getConstraintsList()).stream()
+            .filter(constraint -> !constraint.matches(node))
+            .map(constraint -> "service " + spec.getAnnotations().getName() + " mounts volume " + name
+                + ", and its constraint " + constraint + " keeps it off node " + NodeName.of(node)))
+        .findFirst();
   }
 
   /** Also those that have ended. */
