@@ -83,8 +83,7 @@ final class TaskData {
   Destination destination() {
     return Homes.mountedBy(task).stream().flatMap(name -> BackedUpVolumes.state(name, view).stream())
         .filter(state -> VolumeBackup.holdsTasks(state.getRun())).findFirst()
-        .<Destination>map(state -> new Destination.Absent("", "waits for the "
-            + (VolumeBackup.isRestore(state.getRun()) ? "restore" : "backup") + " of volume " + state.getVolume()))
+        .<Destination>map(state -> new Destination.Absent("", VolumeBackup.heldText(state)))
         .orElseGet(this::unlessHeld);
   }
 

@@ -32,6 +32,8 @@ public final class VolumeBackup {
   /** The exit code follows, and then what the command wrote to standard error. */
   public static final String DUMP_FAILED = "the dump command ended with ";
 
+  private static final String HELD_BY_BACKUP = "waits for the backup of volume ";
+  private static final String HELD_BY_RESTORE = "waits for the restore of volume ";
   private static final int SHORT_ID = 8;
   private static final Duration OVERDUE = Duration.ofHours(1);
   /** The first backup of a large volume takes long. */
@@ -84,6 +86,15 @@ public final class VolumeBackup {
   public static boolean holdsTasks(VolumeRun run) {
     return run.getStep() == Step.STOP || run.getStep() == Step.SWAP
         || run.getStep() == Step.SAVE && run.getPlan().getHow().equals(BackupLabels.STOP);
+  }
+
+  /** What a task says while a run holds it. */
+  public static String heldText(VolumeBackupState state) {
+    return (isRestore(state.getRun()) ? HELD_BY_RESTORE : HELD_BY_BACKUP) + state.getVolume();
+  }
+
+  public static boolean isHeldText(String error) {
+    return error.startsWith(HELD_BY_BACKUP) || error.startsWith(HELD_BY_RESTORE);
   }
 
   /** What is wrong with the backups of a volume; empty if nothing is. The text stays the same while the trouble does. */

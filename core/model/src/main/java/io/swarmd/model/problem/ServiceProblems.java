@@ -6,6 +6,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.Problem;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.schedule.TimeLimit;
@@ -33,9 +34,11 @@ public final class ServiceProblems {
   private final boolean isJob;
   /** Of a job, those of its last run. */
   private final List<Task> tasks;
-  /** Those that should run and do not, apart from those that are lost with their node. */
+  /** Those that should run and do not, apart from those that are lost with their node or held. */
   private final List<Task> missing;
   private final long running;
+  /** They wait for a backup or restore. One that fails or is overdue is a problem of its own. */
+  private final long held;
   private final long lost;
   private final long done;
   private final long wanted;
@@ -46,10 +49,11 @@ public final class ServiceProblems {
     this.tasks = all.stream().filter(task -> task.getTaskSet() == service.getRollout().getServingSet()
         && (!isJob || task.getJobIteration().equals(service.getJobStatus().getJobIteration()))).toList();
     List<Task> live = tasks.stream().filter(task -> TaskStates.wanted(task) && !TaskStates.completed(task)).toList();
-    this.missing = live.stream().filter(task -> task.getStatus().getState() != TaskState.RUNNING).toList();
+    this.missing = live.stream().filter(task -> task.getStatus().getState() != TaskState.RUNNING && !isHeld(task)).toList();
+    this.held = live.stream().filter(ServiceProblems::isHeld).count();
     this.lost = live.stream().filter(task -> task.getStatus().getState() == TaskState.RUNNING && isDown.test(task.getNodeId()))
         .count();
-    this.running = live.size() - missing.size() - lost;
+    this.running = live.size() - missing.size() - lost - held;
     this.done = isJob ? tasks.stream().filter(TaskStates::completed).count() : 0;
     this.wanted = switch (ServiceMode.of(service)) {
       case REPLICATED -> service.getSpec().getReplicated().getReplicas();
@@ -87,7 +91,8 @@ public final class ServiceProblems {
 
   /** Tasks on a node that is down are that node's problem while others run. A job is short of tasks only when none runs. */
   private boolean isShort() {
-    return isJob ? done < wanted && running == 0 : running == 0 ? wanted > 0 : running + lost < wanted;
+    long well = running + held;
+    return isJob ? done < wanted && well == 0 : well == 0 ? wanted > 0 : well + lost < wanted;
   }
 
   private Problem.Builder shortage() {
@@ -111,6 +116,10 @@ public final class ServiceProblems {
     }
     Instant since = startsSince.orElseGet(() -> WireTime.instant(service.getMeta().getUpdatedAt()));
     return problem(count).setCountsFrom(WireTime.timestamp(since.plus(PATIENCE)));
+  }
+
+  private static boolean isHeld(Task task) {
+    return TaskStates.unassigned(task) && VolumeBackup.isHeldText(task.getStatus().getErr());
   }
 
   private static boolean hasFailed(Task task) {
