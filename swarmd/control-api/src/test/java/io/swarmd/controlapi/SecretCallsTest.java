@@ -1,6 +1,7 @@
 package io.swarmd.controlapi;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status.Code;
@@ -14,10 +15,12 @@ import io.swarmd.api.SecretSpec;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateSecretRequest;
+import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.store.Table;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -257,6 +260,20 @@ class SecretCallsTest {
     assertThat(listed(filter -> filter.addNames("inner"))).isEmpty();
     assertThat(get("inner").getInternal()).isTrue();
     assertThat(get("inner").getSpec().getData()).isEmpty();
+  }
+
+  @Test
+  void secretsThatSwarmdKeepsForItselfAreNotFound() {
+    String id = "swarmd.backup-target.attic";
+    control.store.commit(InternalSecrets.with(id, spec("content").build(), Optional.empty()));
+    Secret own = stored(id);
+    String notFound = "secret " + id + " not found";
+
+    assertThatThrownBy(() -> user("web", own)).hasMessage("INVALID_ARGUMENT: secret not found: swarmd-backup-target/attic");
+    control.refused(Code.NOT_FOUND, notFound, stub -> stub.updateSecret(update(own, own.getSpec().toBuilder())));
+    removalRefused(Code.NOT_FOUND, notFound, id);
+    assertThatThrownBy(() -> get(id)).hasMessage("NOT_FOUND: " + notFound);
+    assertThat(stored(id)).isEqualTo(own);
   }
 
   @Test

@@ -24,6 +24,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.id.ObjectId;
 import io.swarmd.model.image.RegistryLogin;
+import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -51,9 +52,17 @@ public final class Secrets {
     this.environment = environment;
   }
 
-  /** Also finds internal secrets of the cluster. */
+  /** Those that swarmd keeps for itself have calls of their own. */
+  private static void hideOwn(String id) {
+    if (id.startsWith(InternalSecrets.PREFIX)) {
+      throw Refusal.notFound(Table.SECRET.name(), id);
+    }
+  }
+
+  /** Also finds secrets that are only marked as internal, as SwarmKit does. */
   public Function<StoreView, GetSecretResponse> get(GetSecretRequest request) {
     NamedObjects.checkId(Table.SECRET, request.getSecretId());
+    hideOwn(request.getSecretId());
     return view -> GetSecretResponse.newBuilder()
         .setSecret(withoutData(NamedObjects.find(view, Table.SECRET, request.getSecretId()))).build();
   }
@@ -123,6 +132,7 @@ public final class Secrets {
     Refusal.unlessGiven(request.getSecretId());
     Refusal.unlessGiven(request.hasSecretVersion());
     Refusal.unlessGiven(request.hasSpec());
+    hideOwn(request.getSecretId());
     SecretSpec asked = request.getSpec();
     if (asked.hasDriver()) {
       checkDriver(asked);
@@ -177,6 +187,7 @@ public final class Secrets {
 
   public Function<Transaction, RemoveSecretResponse> remove(RemoveSecretRequest request) {
     NamedObjects.checkId(Table.SECRET, request.getSecretId());
+    hideOwn(request.getSecretId());
     return tx -> {
       // Their drivers need it to attach and delete the storage, too.
       tx.get(Table.SECRET, request.getSecretId()).ifPresent(secret ->

@@ -10,6 +10,7 @@ import io.swarmd.api.SecretReference;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.model.expansion.SecretVariables;
+import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.HashMap;
@@ -67,7 +68,8 @@ final class References {
       ServiceSpec resolved = SecretVariables.resolve(spec, before, name -> view.byName(Table.SECRET, name).stream()
           .filter(secret -> !secret.getInternal() && !secret.getFormer()).findFirst());
       SecretVariables.of(resolved.getAnnotations(), resolved.getTask()).forEach((variable, reference) ->
-          view.get(Table.SECRET, reference.getSecretId()).filter(secret -> !secret.getSpec().hasTemplating())
+          view.get(Table.SECRET, reference.getSecretId())
+              .filter(secret -> !InternalSecrets.is(secret) && !secret.getSpec().hasTemplating())
               .ifPresent(secret -> SecretVariables.value(variable, reference.getSecretName(), secret.getSpec().getData())));
       return resolved;
     } catch (IllegalArgumentException wrong) {
@@ -120,7 +122,7 @@ final class References {
 
   private static <T extends Message> void checkExist(StoreView view, Table<T> table, List<Reference> references) {
     List<String> missing = references.stream()
-        .filter(reference -> view.get(table, reference.id())
+        .filter(reference -> view.get(table, reference.id()).filter(object -> !InternalSecrets.is(object))
             .filter(object -> table.objectName(object).equals(reference.name())).isEmpty())
         .map(Reference::name).toList();
     if (!missing.isEmpty()) {

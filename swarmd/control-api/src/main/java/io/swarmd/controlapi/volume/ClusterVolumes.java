@@ -22,6 +22,7 @@ import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.listing.Listing;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.id.ObjectId;
+import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.volume.DriverName;
 import io.swarmd.model.volume.VolumeSource;
 import io.swarmd.store.StoreException;
@@ -115,7 +116,7 @@ public final class ClusterVolumes {
   /** Finds a secret by id, else by name. */
   private static Optional<String> secretId(StoreView view, String reference) {
     return view.get(Table.SECRET, reference).or(() -> view.byName(Table.SECRET, reference).stream().findFirst())
-        .map(Table.SECRET::id);
+        .filter(secret -> !InternalSecrets.is(secret)).map(Table.SECRET::id);
   }
 
   /** Names of secrets become ids, as drivers get the secrets by those. What is not found stays. */
