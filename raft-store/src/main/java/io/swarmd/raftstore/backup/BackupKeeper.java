@@ -101,7 +101,7 @@ public record BackupKeeper(Path folder, Function<BackupTarget, Restic> restic) {
       there.run("forget", "--quiet", "--prune", "--group-by=host", "--keep-last=" + SwarmBackupRecord.KEPT, host, TAG);
     } catch (Restic.Failure failure) {
       // A volume's backup may hold the repository for hours. The next run tidies up.
-      if (!failure.errors().contains("already locked")) {
+      if (failure.reason() != Restic.Reason.LOCKED) {
         throw failure;
       }
     }

@@ -58,6 +58,20 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
     void writeTo(OutputStream restic) throws IOException;
   }
 
+  /** Failures that callers tell apart. Read before keys are blanked, as a password may be a word of restic's text. */
+  public enum Reason {
+    NO_REPOSITORY, WRONG_PASSWORD, LOCKED, OTHER;
+
+    /** @param line of restic's standard error */
+    static Reason of(String line) {
+      // S3 also says of an access key that it "does not exist in our records".
+      if (line.contains("unable to open config file") && line.contains("does not exist") && !line.contains("our records")) {
+        return NO_REPOSITORY;
+      }
+      return line.contains("wrong password") ? WRONG_PASSWORD : line.contains("already locked") ? LOCKED : OTHER;
+    }
+  }
+
   /** restic has ended with an error. */
   public static final class Failure extends IOException {
 
@@ -65,9 +79,11 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
 
     private final int exitCode;
     private final String errors;
+    private final Reason reason;
 
-    Failure(String message, int exitCode, String errors) {
+    Failure(String message, int exitCode, String errors, Reason reason) {
       super(message);
+      this.reason = reason;
       this.exitCode = exitCode;
       this.errors = errors;
     }
@@ -76,7 +92,11 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
       return exitCode;
     }
 
-    /** The end of its standard error. */
+    public Reason reason() {
+      return reason;
+    }
+
+    /** The end of its standard error, without keys. */
     public String errors() {
       return errors;
     }
@@ -99,7 +119,7 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
       return false;
     } catch (Failure failure) {
       // Only then: restic takes any error for a missing repository, and would write a new key over the old one.
-      if (!failure.errors().contains("does not exist")) {
+      if (failure.reason() != Reason.NO_REPOSITORY) {
         throw failure;
       }
     }
@@ -140,7 +160,7 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
         new ResticProcess(this, builder(arguments).directory(directory.toFile())).run(Optional.empty(), output);
         return;
       } catch (Failure failure) {
-        if (!failure.errors().contains("already locked") || waited.compareTo(patience.dividedBy(2)) >= 0) {
+        if (failure.reason() != Reason.LOCKED || waited.compareTo(patience.dividedBy(2)) >= 0) {
           throw failure;
         }
       }

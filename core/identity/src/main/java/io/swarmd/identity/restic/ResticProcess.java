@@ -39,6 +39,7 @@ final class ResticProcess {
   /** Whether restic waits for the writer of its input or the reader of its output, and not for the target. */
   private volatile boolean waitsForOthers;
   private volatile Optional<String> givenUp = Optional.empty();
+  private volatile Restic.Reason reason = Restic.Reason.OTHER;
 
   ResticProcess(Restic restic, ProcessBuilder builder) {
     this.restic = restic;
@@ -169,6 +170,10 @@ final class ResticProcess {
     Refusals refusals = new Refusals(restic.patience().dividedBy(2));
     try (var lines = process.errorReader(StandardCharsets.UTF_8)) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        Restic.Reason said = Restic.Reason.of(line);
+        if (said != Restic.Reason.OTHER) {
+          reason = said;
+        }
         String shown = restic.withoutKeys(line);
         errors.append(shown).append('\n').delete(0, Math.max(0, errors.length() - KEPT_CHARACTERS));
         refusals.lasting(shown, Duration.ofNanos(System.nanoTime())).filter(_ -> givenUp.isEmpty()).ifPresent(answer ->
@@ -232,9 +237,18 @@ final class ResticProcess {
       throw new IOException(givenUp.get());
     }
     if (exitCode != 0) {
-      throw new Restic.Failure("target " + restic.target().getName() + ": "
-          + (errors.isEmpty() ? "restic ended with " + exitCode : complaint()), exitCode, errors.toString());
+      throw new Restic.Failure("target " + restic.target().getName() + ": " + why(exitCode), exitCode, errors.toString(), reason);
     }
+  }
+
+  private String why(int exitCode) {
+    String repository = restic.target().getRepository();
+    return switch (reason) {
+      case NO_REPOSITORY -> "there is no repository at " + repository
+          + (restic.target().getNodeId().isEmpty() ? " (was it moved or deleted?)" : " (is its disk mounted?)");
+      case WRONG_PASSWORD -> "the repository at " + repository + " has another password";
+      case LOCKED, OTHER -> errors.isEmpty() ? "restic ended with " + exitCode : complaint();
+    };
   }
 
   /** The line that says most. */

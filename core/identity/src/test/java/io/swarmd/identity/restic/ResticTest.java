@@ -27,7 +27,7 @@ class ResticTest {
   }
 
   @Test
-  void streamThatBreaksOffIsNoSnapshot(@TempDir Path folder) throws IOException {
+  void streamThatBreaksOffIsNoSnapshotAndAWrongPasswordOpensNone(@TempDir Path folder) throws IOException {
     Restic restic = new Restic(at(folder.toString()), Restic.Folders.NONE);
     restic.run("init");
     assertThatThrownBy(() -> restic.save("dump", into -> {
@@ -39,6 +39,12 @@ class ResticTest {
     List<BackupSnapshot> snapshots = restic.snapshots();
     assertThat(snapshots).hasSize(1);
     assertThat(restic.run("dump", snapshots.getFirst().getId(), "dump")).isEqualTo("x");
+
+    // This password is blanked in restic's own text.
+    assertThatThrownBy(new Restic(restic.target().toBuilder().setPassword("wrong").build(), Restic.Folders.NONE)::openOrCreate)
+        .hasMessage("target offsite: the repository at " + folder + " has another password")
+        .isInstanceOfSatisfying(Restic.Failure.class,
+            failure -> assertThat(failure.reason()).isEqualTo(Restic.Reason.WRONG_PASSWORD));
   }
 
   @Test
@@ -76,5 +82,18 @@ class ResticTest {
     });
 
     assertThat(restic.askNode(FolderCall.getDefaultInstance()).getSize()).isEqualTo(7);
+  }
+
+  @Test
+  void missingRepositoryIsNamed() {
+    Restic restic = new Restic(at("node:m2:/srv/backups").toBuilder().setNodeId("n2").setPassword("not").build(),
+        (_, _) -> FolderAnswer.newBuilder().setAbsent(true).build());
+
+    assertThatThrownBy(restic::snapshots)
+        .hasMessage("target offsite: there is no repository at node:m2:/srv/backups (is its disk mounted?)");
+    String bucket = "Fatal: unable to open config file: Stat: ";
+    assertThat(Restic.Reason.of(bucket + "The specified key does not exist.")).isEqualTo(Restic.Reason.NO_REPOSITORY);
+    assertThat(Restic.Reason.of(bucket + "The Access Key Id you provided does not exist in our records."))
+        .isEqualTo(Restic.Reason.OTHER);
   }
 }

@@ -174,7 +174,7 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
     try {
       return new Restic(target, PATIENCE, folders).openOrCreate();
     } catch (Restic.Failure failure) {
-      throw !failure.errors().contains("wrong password") ? failure
+      throw failure.reason() != Restic.Reason.WRONG_PASSWORD ? failure
           : new IOException("there is a repository already, with another password: give that as RESTIC_PASSWORD", failure);
     }
   }
