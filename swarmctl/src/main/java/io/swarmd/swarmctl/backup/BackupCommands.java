@@ -7,6 +7,7 @@ import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.ListBackupTargetsRequest;
 import io.swarmd.api.v1.ListedTarget;
 import io.swarmd.api.v1.RemoveBackupTargetRequest;
+import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.release.Need;
 import io.swarmd.model.text.PastedText;
@@ -32,6 +33,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The commands for the targets of backups (docs/services/volume-backups.md). */
@@ -45,6 +49,9 @@ public final class BackupCommands {
   private static final String REGION = "AWS_DEFAULT_REGION";
   private static final String PASSWORD = "RESTIC_PASSWORD";
   private static final List<String> VARIABLES = List.of(ACCESS_KEY, SECRET_KEY, REGION, PASSWORD);
+  /** "cluster backup-keys" also writes these, and a heading for each target. */
+  private static final List<String> IGNORED = List.of("RESTIC_REPOSITORY", "RESTORE_KEY", "UNLOCK_KEY");
+  private static final Pattern HEADING = Pattern.compile("# target ([^\\s,]+)(, on node .*)?");
   private static final int PASSWORD_BYTES = 20;
   private static final int MOST_BYTES = 64 << 10;
   /** After these, the leader may have created the repository. */
@@ -92,7 +99,7 @@ public final class BackupCommands {
       throw new UsageException(problem + (problem.endsWith("missing") ? ": set that variable, or use " + KEYS.name() : ""));
     });
     // Fails here if no manager answers, before a password has to be kept.
-    targets(in);
+    boolean hasOthers = !targets(in).isEmpty();
     boolean created;
     try {
       created = in.backupTargets().addBackupTarget(AddBackupTargetRequest.newBuilder().setTarget(target).build()).getCreated();
@@ -108,6 +115,24 @@ public final class BackupCommands {
         + (isNew ? " Keep this line outside the swarm. It is shown only now, and no backup can be read without it:" : ""));
     if (isNew) {
       in.out().println(PASSWORD + "=" + target.getPassword());
+    }
+    if (hasOthers) {
+      warnOfSeveral(in);
+    }
+  }
+
+  /** Only the leader knows which team has got the new target. */
+  private static void warnOfSeveral(Invocation in) {
+    List<ListedTarget> all;
+    try {
+      all = targets(in);
+    } catch (StatusRuntimeException unanswered) {
+      // The target is added all the same.
+      return;
+    }
+    if (all.stream().filter(added -> added.getName().equals(in.argument()))
+        .anyMatch(added -> all.stream().filter(each -> each.getTeam().equals(added.getTeam())).count() > 1)) {
+      in.warn(List.of("there are several targets now: a volume is backed up only if its label " + BackupLabels.TO + " names one"));
     }
   }
 
@@ -126,16 +151,31 @@ public final class BackupCommands {
       throw new CommandException(KEYS.name() + ": cannot read " + file);
     }
     Map<String, String> keys = new HashMap<>();
+    Map<String, Map<String, String>> sections = new TreeMap<>();
+    Map<String, String> section = keys;
     for (int at = 0; at < lines.size(); at++) {
       String line = lines.get(at).replace("\ufeff", "").strip().replaceFirst("^export\\s+", "");
       String[] parts = line.split("\\s*=\\s*", 2);
-      if (parts.length == 2 && VARIABLES.contains(parts[0])) {
-        keys.put(parts[0], parts[1].replaceFirst("^([\"'])(.*)\\1$", "$2"));
-      } else if (!line.isEmpty() && !line.startsWith("#") && !line.startsWith("RESTIC_REPOSITORY=")) {
+      Matcher heading = HEADING.matcher(line);
+      if (heading.matches()) {
+        section = sections.computeIfAbsent(heading.group(1), _ -> new HashMap<>());
+      } else if (parts.length == 2 && VARIABLES.contains(parts[0])) {
+        section.put(parts[0], unquoted(parts[1]));
+      } else if (!line.isEmpty() && !line.startsWith("#") && !IGNORED.contains(parts[0])) {
         throw new CommandException(KEYS.name() + ": line " + (at + 1) + " sets none of " + String.join(", ", VARIABLES));
       }
     }
+    if (sections.size() > 1 && !sections.containsKey(in.argument())) {
+      throw new CommandException(KEYS.name() + ": the file has the keys of the targets " + String.join(", ", sections.keySet())
+          + ": use one of these names, or a file with only one target");
+    }
+    keys.putAll(sections.getOrDefault(in.argument(), section));
     return keys;
+  }
+
+  private static String unquoted(String value) {
+    String inner = value.replaceFirst("^([\"'])(.*)\\1$", "$2");
+    return value.startsWith("'") ? inner.replace("'\\''", "'") : inner;
   }
 
   private static void remove(Invocation in, String name) {
