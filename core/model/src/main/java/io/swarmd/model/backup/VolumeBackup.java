@@ -9,10 +9,12 @@ import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.api.v1.VolumeRun.Step;
 import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 
 /** The resource with the backups and restores of one volume, and what it means. Pure. */
@@ -34,6 +36,8 @@ public final class VolumeBackup {
 
   private static final String HELD_BY_BACKUP = "waits for the backup of volume ";
   private static final String HELD_BY_RESTORE = "waits for the restore of volume ";
+  /** Exit codes of an Engine or a shell. */
+  private static final List<Integer> CANNOT_RUN = List.of(126, 127);
   private static final int SHORT_ID = 8;
   private static final Duration OVERDUE = Duration.ofHours(1);
   /** The first backup of a large volume takes long. */
@@ -111,6 +115,20 @@ public final class VolumeBackup {
     Instant owed = WireTime.instant(state.getOwed());
     return state.hasOwed() && now.isAfter(owed.plus(state.hasRun() ? OVERDUE_WHILE_BUSY : OVERDUE))
         ? Optional.of("the backup is overdue since " + owed) : Optional.empty();
+  }
+
+  /**
+   * Names the program, but no argument: the text up to the exit code leaves the swarm.
+   *
+   * @param errors what the command wrote to standard error
+   */
+  public static String dumpFailure(List<String> command, int exitCode, String errors) {
+    // The first word may be PGPASSWORD=..., or a whole command in quotes.
+    String program = VisibleText.value(command.getFirst().replaceFirst("(?s)([=\\s]).*", "$1..."));
+    return "program " + program + (!CANNOT_RUN.contains(exitCode) ? ""
+        : ", or one that it calls, was not found or cannot run (the other values of " + BackupLabels.HOW + " are "
+            + BackupLabels.STOP + " and " + BackupLabels.LIVE + ")")
+        + ": " + DUMP_FAILED + exitCode + (errors.isBlank() ? "" : ": " + errors.strip().replaceAll("\\s+", " "));
   }
 
   /** For a run with an error. */

@@ -191,11 +191,12 @@ public final class VolumeSteps {
     String container = moves.volumes().users(call.getVolume()).stream().filter(user -> user.runs() && user.isTask()
             && user.labels().path("com.docker.swarm.task.id").asText().equals(call.getTaskId()))
         .findFirst().orElseThrow(() -> new IOException("no task runs in which the dump command can run")).id();
+    List<String> words = ExecJob.words(call.getRun().getPlan().getHow());
     try (TaskConnection command = new ContainerAccess(engine,
         () -> engine.ask(client -> client.inspectContainerCmd(container).exec()))
-        .run(TaskCommand.newBuilder().addAllWords(ExecJob.words(call.getRun().getPlan().getHow())).build())) {
+        .run(TaskCommand.newBuilder().addAllWords(words).build())) {
       try {
-        restic.save(VolumeBackup.DUMP, into -> new Dump(into).read(command), "--host=" + call.getVolume(),
+        restic.save(VolumeBackup.DUMP, into -> new Dump(into).read(command, words), "--host=" + call.getVolume(),
             "--tag=" + VolumeBackup.TAG, "--tag=" + VolumeBackup.DUMP);
       } catch (IOException failure) {
         // It would keep its locks in the database.
@@ -216,12 +217,11 @@ public final class VolumeSteps {
       this.into = into;
     }
 
-    void read(TaskConnection command) throws IOException {
+    void read(TaskConnection command, List<String> words) throws IOException {
       try {
         int exitCode = command.listen(this).orElse(-1);
         if (exitCode != 0) {
-          throw new IOException(VolumeBackup.DUMP_FAILED + exitCode
-              + (errors.isEmpty() ? "" : ": " + errors.toString().strip().replaceAll("\\s+", " ")));
+          throw new IOException(VolumeBackup.dumpFailure(words, exitCode, errors.toString()));
         }
         if (isEmpty) {
           throw new IOException("the dump command printed nothing: it has to write to standard output");
