@@ -10,6 +10,7 @@ import io.swarmd.api.v1.TestedObject;
 import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.project.FileObject;
 import io.swarmd.compose.project.Project;
+import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.files.SentName;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.FailureReason;
@@ -18,6 +19,7 @@ import io.swarmd.swarmctl.service.LeaderRelease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -34,6 +36,7 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
   private static final List<Map.Entry<String, String>> ATTRIBUTES = List.of(
       Map.entry("expanding env", "environment"), Map.entry("expanding hostname", "hostname"),
       Map.entry("update config", "deploy.update_config"), Map.entry("update-", "deploy.update_config"),
+      Map.entry(": label " + BackupLabels.SCHEDULE, "volumes"),
       Map.entry("label ", "deploy.labels"), Map.entry("constraint", "deploy.placement"), Map.entry("port '", "ports"),
       Map.entry("port published", "ports"), Map.entry("mount", "volumes"), Map.entry("secret references", "secrets"),
       Map.entry("config references", "configs"), Map.entry("HealthConfig", "healthcheck"), Map.entry(" image ", "image"));
@@ -68,7 +71,10 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
   }
 
   private void refuse(String text, List<String> path) {
-    problems.add(project.problem(text, path.toArray(String[]::new)));
+    Problem problem = project.problem(text, path.toArray(String[]::new));
+    if (!problems.contains(problem)) {
+      problems.add(problem);
+    }
   }
 
   /** All objects of the deploy. Images that are yet to be built have a name in their place. */
@@ -125,9 +131,18 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
     return service.getRefusal().startsWith("not found") && service.getRefusal().contains(cause.getKind() + " " + cause.getName());
   }
 
+  /** Managers see the labels of a local volume on each service that mounts it. */
+  private Optional<String> volumeWithWrongLabel(String refusal) {
+    return project.volumes().entrySet().stream().filter(volume -> !volume.getValue().labels().isEmpty()
+        && refusal.contains("volume " + volume.getValue().name() + ": label ")).map(Map.Entry::getKey).findFirst();
+  }
+
   private void refuse(TestedObject object) {
     List<String> path = new ArrayList<>(wanted.origin(object.getKind(), object.getName()));
-    if (object.getKind().equals(StackSpecs.SERVICE) && !path.isEmpty()) {
+    Optional<String> volume = volumeWithWrongLabel(object.getRefusal());
+    if (volume.isPresent()) {
+      path = List.of("volumes", volume.get(), "labels");
+    } else if (object.getKind().equals(StackSpecs.SERVICE) && !path.isEmpty()) {
       Set<String> written = wanted.source(object.getName()).attributes();
       ATTRIBUTES.stream().filter(words -> object.getRefusal().contains(words.getKey()))
           .map(words -> List.of(words.getValue().split("\\.", -1))).filter(attribute -> written.contains(attribute.getFirst()))
