@@ -88,6 +88,8 @@ class ManagerWarningsTest {
   void labelsOfOtherObjectsAreChecked() {
     line.control.nodes.add(Node.newBuilder().setId("n1").build());
 
+    line.shows("node", "update", "n1", "--label-add", "swarmd.prune-images=nope");
+    assertThat(line.err).isEqualTo("Warning: label swarmd.prune-images: 'nope' counts as false: write true or false\n");
     line.shows("node", "update", "n1", "--label-add", "swarmd.relai=true");
     assertThat(line.err).contains("did you mean swarmd.relay?");
     line.shows("network", "create", "--name", "back", "--label", "swarmd.sticky=true");

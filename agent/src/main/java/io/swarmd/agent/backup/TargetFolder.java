@@ -103,6 +103,12 @@ public final class TargetFolder {
   }
 
   private FolderAnswer create() throws IOException {
+    for (Path above = folder.getParent(); above != null; above = above.getParent()) {
+      // Whoever moves or deletes that repository would take this one with it.
+      if (Files.isRegularFile(above.resolve(CONFIG)) && Files.isDirectory(above.resolve("keys"))) {
+        throw new IOException("it is inside the repository " + above + ": choose a folder beside that");
+      }
+    }
     Files.createDirectories(folder, PRIVATE_FOLDER);
     try (Stream<Path> entries = Files.list(folder)) {
       // An earlier try may have left the folders, and a new disk has lost+found.

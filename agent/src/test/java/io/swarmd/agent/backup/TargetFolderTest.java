@@ -126,4 +126,14 @@ class TargetFolderTest {
 
     assertThat(abandoned).doesNotExist();
   }
+
+  @Test
+  void noRepositoryIsCreatedInsideAnother() {
+    ask(upload("config", "abc"));
+    Path inner = folder.resolve("more/inner");
+
+    assertThat(ask(call(Action.CREATE, "").setFolder(inner.toString())).getError())
+        .isEqualTo(inner + ": it is inside the repository " + folder + ": choose a folder beside that");
+    assertThat(inner.getParent()).doesNotExist();
+  }
 }
