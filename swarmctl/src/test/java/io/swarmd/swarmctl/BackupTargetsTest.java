@@ -60,7 +60,8 @@ class BackupTargetsTest {
     assertThat(add("renamed", ONE)).isEqualTo("it's");
     assertThat(add("attic", TWO)).isEqualTo("it's");
     assertThat(add("cellar", TWO)).isEqualTo("other");
-    line.fails("--keys: the file has the keys of the targets attic, cellar: use one of these names, or a file with only one target",
+    line.fails(
+        "--keys: the file has the keys of the targets attic, cellar: use one of these names, or a file with only one target",
         "backup", "target", "add", "third", "node:m2:/srv/backups", "--keys", "-");
   }
 

@@ -32,7 +32,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A restic repository in a folder of this node, laid out so that restic can also open it directly. A file appears whole and synced,
+ * A restic repository in a folder of this node, laid out so that restic can also open it directly. A file appears whole and
+ * synced,
  * or not at all. Calls block, and may run at the same time.
  */
 public final class TargetFolder {

@@ -69,7 +69,8 @@ class TargetFolderTest {
     FolderCall.Builder second = first.clone().setOffset(1).setData(ByteString.copyFromUtf8("b"));
     FolderCall.Builder last = first.clone().setOffset(2).setData(ByteString.copyFromUtf8("c"));
 
-    assertThat(Stream.of(first, first, second, second, last, last).map(this::ask)).containsOnly(FolderAnswer.getDefaultInstance());
+    assertThat(Stream.of(first, first, second, second, last, last).map(this::ask))
+        .containsOnly(FolderAnswer.getDefaultInstance());
     assertThat(folder.resolve("data/ba/" + ID)).hasContent("abc");
     assertThat(Stream.of(PACK, PACK).map(path -> ask(call(Action.DELETE, path)))).containsOnly(FolderAnswer.getDefaultInstance());
     assertThat(folder.resolve("data/ba")).isEmptyDirectory();

@@ -71,7 +71,8 @@ public final class BackupCommands {
         Group.of("target", "The places that backups go to",
             Command.of("add", "Add a target, and create its restic repository if there is none", "<name> <repository>", words -> {
               if (words.size() != 2) {
-                throw new UsageException("add command takes a name and a repository, such as s3:HOST/BUCKET or node:NODE:/FOLDER");
+                throw new UsageException(
+                    "add command takes a name and a repository, such as s3:HOST/BUCKET or node:NODE:/FOLDER");
               }
             }, List.of(KEYS), BackupCommands::add),
             Command.of("ls", "List targets", "", ArgumentRule.none("ls command takes no arguments"), TARGETS.flags(),
@@ -132,7 +133,8 @@ public final class BackupCommands {
     }
     if (all.stream().filter(added -> added.getName().equals(in.argument()))
         .anyMatch(added -> all.stream().filter(each -> each.getTeam().equals(added.getTeam())).count() > 1)) {
-      in.warn(List.of("there are several targets now: a volume is backed up only if its label " + BackupLabels.TO + " names one"));
+      in.warn(List.of("there are several targets now: a volume is backed up only if its label " + BackupLabels.TO
+          + " names one"));
     }
   }
 

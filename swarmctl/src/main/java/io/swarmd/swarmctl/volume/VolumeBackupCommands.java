@@ -133,7 +133,8 @@ final class VolumeBackupCommands {
   /** The end of the question; empty if the home stays. */
   static String moveOfHome(LocalVolume volume, Node chosen) {
     return volume.getNodeId().equals(chosen.getId()) ? ""
-        : " Its home moves" + (volume.getNodeName().isEmpty() ? "" : " from " + volume.getNodeName()) + " to " + NodeName.of(chosen)
+        : " Its home moves" + (volume.getNodeName().isEmpty() ? "" : " from " + volume.getNodeName()) + " to "
+        + NodeName.of(chosen)
             + ", and its tasks with it.";
   }
 

@@ -145,7 +145,8 @@ public final class Manager implements AutoCloseable {
       Restic.Folders folders = connections.folders::call;
       parts = undo.keep(new ManagerParts(environment, loops, metrics, store, raft.group(), raft.log()::readBarrier,
           settings.self(), new ManagerParts.Backups(Optional.of(
-              new BackupKeeper(settings.directory().path().resolve("backups"), target -> new Restic(target, folders))), folders)));
+              new BackupKeeper(settings.directory().path().resolve("backups"), target -> new Restic(target, folders))),
+                  folders)));
       auditServices = List.of(new AuditService(store, audit), new ReportService(loops, store));
       volumeServices = parts.volumeServices(new NodeVolumeCalls(connections.rpc)::ask);
       audited = new AuditedCalls(store, AuditReporter.to(connections.leader));
