@@ -33,8 +33,7 @@ import java.util.stream.Stream;
 
 /**
  * A restic repository in a folder of this node, laid out so that restic can also open it directly. A file appears whole and
- * synced,
- * or not at all. Calls block, and may run at the same time.
+ * synced, or not at all. Calls block, and may run at the same time.
  */
 public final class TargetFolder {
 

@@ -134,8 +134,7 @@ final class VolumeBackupCommands {
   static String moveOfHome(LocalVolume volume, Node chosen) {
     return volume.getNodeId().equals(chosen.getId()) ? ""
         : " Its home moves" + (volume.getNodeName().isEmpty() ? "" : " from " + volume.getNodeName()) + " to "
-        + NodeName.of(chosen)
-            + ", and its tasks with it.";
+            + NodeName.of(chosen) + ", and its tasks with it.";
   }
 
   private static void printDump(Invocation in, VolumeBackupRequest request, Instant time) {

@@ -37,8 +37,8 @@ class VolumeRestoreCallsTest {
   void restoreOnANodeThatTheServiceMayNotRunOnIsRefused() {
     ServiceSpec.Builder spec = ControlFixture.spec("db");
     spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.hostname==m1");
-    spec.getTaskBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.Type.VOLUME).setSource("data").setTarget(
-        "/data");
+    spec.getTaskBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.Type.VOLUME).setSource("data")
+        .setTarget("/data");
     control.create(spec);
     control.store.commit(TargetSecrets.secret(BackupTarget.newBuilder().setName("attic").setRepository("node:m1:/srv")
         .setNodeId("m1").build()));
@@ -47,8 +47,8 @@ class VolumeRestoreCallsTest {
 
     control.refused(Code.FAILED_PRECONDITION, "service db mounts volume data, and its constraint node.hostname==m1 keeps it off "
         + "node m2: change the constraint first, or choose another node with --node", _ -> VolumeBackupsGrpc
-        .newFutureStub(control.channel).restoreVolume(VolumeBackupRequest.newBuilder().setVolume("data").setNodeId("m2")
-        .build()));
+        .newFutureStub(control.channel)
+        .restoreVolume(VolumeBackupRequest.newBuilder().setVolume("data").setNodeId("m2").build()));
     VolumeUses uses = new VolumeUses(control.store.view());
     assertThat(uses.constraintAgainst("data", allowed)).isEmpty();
     assertThat(uses.constraintAgainst("unused", other)).isEmpty();

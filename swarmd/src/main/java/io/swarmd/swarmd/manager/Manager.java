@@ -146,7 +146,7 @@ public final class Manager implements AutoCloseable {
       parts = undo.keep(new ManagerParts(environment, loops, metrics, store, raft.group(), raft.log()::readBarrier,
           settings.self(), new ManagerParts.Backups(Optional.of(
               new BackupKeeper(settings.directory().path().resolve("backups"), target -> new Restic(target, folders))),
-                  folders)));
+              folders)));
       auditServices = List.of(new AuditService(store, audit), new ReportService(loops, store));
       volumeServices = parts.volumeServices(new NodeVolumeCalls(connections.rpc)::ask);
       audited = new AuditedCalls(store, AuditReporter.to(connections.leader));

@@ -27,8 +27,7 @@ import java.util.regex.Pattern;
 
 /**
  * Serves restic's REST protocol to one run of restic, and turns its requests into calls to the node that has the folder. It
- * listens
- * on loopback, and has a password of its own, as other users of the machine can connect there. Thread-safe.
+ * listens on loopback, and has a password of its own, as other users of the machine can connect there. Thread-safe.
  */
 final class FolderProxy implements AutoCloseable {
 
