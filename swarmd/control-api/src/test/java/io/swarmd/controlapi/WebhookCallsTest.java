@@ -60,8 +60,8 @@ class WebhookCallsTest {
     test();
     assertThat(get().toString()).contains("https://chat.example:8443").doesNotContain("hush");
     assertThat(control.call(stub -> stub.listSecrets(ListSecretsRequest.getDefaultInstance())).getSecretsList()).isEmpty();
-    assertThat(control.call(stub -> stub.getSecret(GetSecretRequest.newBuilder().setSecretId(Webhook.SETTINGS).build()))
-        .toString()).doesNotContain("hush");
+    assertThatThrownBy(() -> control.call(stub -> stub.getSecret(GetSecretRequest.newBuilder().setSecretId(Webhook.SETTINGS)
+        .build()))).hasMessage("NOT_FOUND: secret swarmd.webhook.settings not found");
 
     set("http://chat.example/404");
     assertThatThrownBy(this::test).hasMessageContaining("the webhook takes no message: status 404");
