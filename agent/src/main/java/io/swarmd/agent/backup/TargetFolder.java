@@ -5,6 +5,7 @@ import io.swarmd.api.v1.FolderAnswer;
 import io.swarmd.api.v1.FolderCall;
 import io.swarmd.identity.file.DurableFile;
 import io.swarmd.identity.file.FileFailure;
+import io.swarmd.model.digest.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -21,7 +22,6 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -104,7 +104,7 @@ public final class TargetFolder {
 
   private FolderAnswer create() throws IOException {
     for (Path above = folder.getParent(); above != null; above = above.getParent()) {
-      // Whoever moves or deletes that repository would take this one with it.
+      // Moving or deleting that repository would also move or delete this one.
       if (Files.isRegularFile(above.resolve(CONFIG)) && Files.isDirectory(above.resolve("keys"))) {
         throw new IOException("it is inside the repository " + above + ": choose a folder beside that");
       }
@@ -194,11 +194,9 @@ public final class TargetFolder {
 
   private static String checksum(Path file) throws IOException {
     try (InputStream content = Files.newInputStream(file)) {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      MessageDigest digest = Sha256.begin();
       new DigestInputStream(content, digest).transferTo(OutputStream.nullOutputStream());
       return HexFormat.of().formatHex(digest.digest());
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException(impossible);
     }
   }
 

@@ -48,9 +48,11 @@ public final class TargetFoldersService extends TargetFoldersGrpc.TargetFoldersI
     }
     String caller = Caller.current().nodeId();
     // A follower may not know of the run yet.
-    (targetFor(request, caller, store.view()).isPresent() ? CompletableFuture.<Void>completedFuture(null) : store.readBarrier())
-        .thenCompose(_ -> ask(targetFor(request, caller, store.view()).orElseThrow(() -> Status.PERMISSION_DENIED
-            .withDescription("no backup or restore with this target runs on the node").asRuntimeException()), request.getCall()))
+    targetFor(request, caller, store.view()).map(CompletableFuture::completedFuture)
+        .orElseGet(() -> store.readBarrier().thenApply(_ -> targetFor(request, caller, store.view()).orElseThrow(() ->
+            Status.PERMISSION_DENIED.withDescription("no backup or restore with this target runs on the node")
+                .asRuntimeException())))
+        .thenCompose(target -> ask(target, request.getCall()))
         .whenComplete((answer, failure) -> {
           if (failure == null) {
             observer.onNext(answer);

@@ -9,6 +9,7 @@ import io.swarmd.identity.file.FileFailure;
 import io.swarmd.identity.lock.UnlockKey;
 import io.swarmd.identity.restic.Restic;
 import io.swarmd.model.backup.SwarmBackupRecord;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -107,6 +108,6 @@ public record BackupKeeper(Path folder, Function<BackupTarget, Restic> restic) {
     }
     List<BackupSnapshot> kept = there.snapshots(host, TAG);
     return kept.stream().skip(Math.max(0, kept.size() - SwarmBackupRecord.KEPT)).map(snapshot ->
-        KeptBackup.newBuilder().setName(snapshot.getId().substring(0, 8)).setTakenAt(snapshot.getTime()).build()).toList();
+        KeptBackup.newBuilder().setName(VolumeBackup.shortId(snapshot.getId())).setTakenAt(snapshot.getTime()).build()).toList();
   }
 }
