@@ -58,7 +58,7 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
     void writeTo(OutputStream restic) throws IOException;
   }
 
-  /** Failures that callers tell apart. Read before keys are blanked, as a password may be a word of restic's text. */
+  /** The kind of a failure. It is detected before keys are masked, as a password may be a word of restic's message. */
   public enum Reason {
     NO_REPOSITORY, WRONG_PASSWORD, LOCKED, OTHER;
 

@@ -246,7 +246,7 @@ class VolumeBackupsSoakTest {
     assumeThat(Path.of(BIN, "pg_amcheck")).exists();
     engines = new Engines(_ -> List.of("dockerd"));
     machines = MachineSwarm.start(3, 4, engines);
-    // The leader is killed later. If it were the home, a slow restart would end the backup.
+    // Otherwise the home may lead, and hand the lead to the node with the folder, which is then killed.
     swarmctl("node", "pause", machines.leader().machine().name()).orFail();
     deploy(NEVER, "stop").orFail();
     awaitRowsAbove(0);
