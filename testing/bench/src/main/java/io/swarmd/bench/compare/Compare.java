@@ -1,5 +1,6 @@
 package io.swarmd.bench.compare;
 
+import io.swarmd.bench.cluster.Commands;
 import io.swarmd.identity.boringssl.BoringSsl;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +37,9 @@ public final class Compare implements Callable<Integer> {
   @Option(names = "--only", paramLabel = "ROW", split = ",", description = "Measure these rows; --list names them")
   private Set<Row> only = EnumSet.noneOf(Row.class);
 
+  @Option(names = "--containers", description = "Measure the rows with real containers")
+  private boolean containers;
+
   @Option(names = "--million", description = "Measure a million tasks, too; takes minutes and 12 GiB of memory")
   private boolean million;
 
@@ -45,6 +49,14 @@ public final class Compare implements Callable<Integer> {
   @Option(names = "--beside", paramLabel = "DIR",
       description = "Measure managers of another built checkout, such as the last release, in place of Docker Engines")
   private Path release;
+
+  @Option(names = "--swarmd", paramLabel = "DIR", description = "Measure the programs of another built checkout as swarmd")
+  private Path measured;
+
+  /** The launcher has put its programs first on the path. */
+  @Option(names = "--engine", paramLabel = "DIR",
+      description = "Use the Docker Engine whose packages are unpacked in DIR, in place of the installed one")
+  private Path engine;
 
   @Option(names = "--rounds", paramLabel = "N", defaultValue = "1",
       description = "Measure everything N times, on new managers each time")
@@ -100,12 +112,30 @@ public final class Compare implements Callable<Integer> {
       System.err.println("compare: --beside takes a checkout of swarmd, and " + release + " has no bin/swarmd");
       return CommandLine.ExitCode.USAGE;
     }
+    if (measured != null && !Files.isExecutable(measured.resolve("bin/swarmd"))) {
+      System.err.println("compare: --swarmd takes a checkout of swarmd, and " + measured + " has no bin/swarmd");
+      return CommandLine.ExitCode.USAGE;
+    }
+    if (engine != null && Stream.of("usr/sbin/dockerd", "usr/bin/dockerd").map(engine::resolve).noneMatch(Files::isExecutable)) {
+      System.err.println("compare: --engine takes unpacked packages, and " + engine + " has no dockerd in usr/sbin or usr/bin");
+      return CommandLine.ExitCode.USAGE;
+    }
+    if (containers) {
+      Arrays.stream(Row.values()).filter(Row::ofContainers).forEach(only::add);
+    }
     if (teams) {
       Arrays.stream(Row.values()).filter(Row::ofTeams).forEach(only::add);
     }
     Set<Row> wanted = wanted(only, million);
     Results results = new Results();
-    Plan plan = new Plan(Path.of(System.getProperty("swarmd.root", ".")), release == null && withEngines(), engineFailovers,
+    boolean engines = withEngines();
+    if (engines) {
+      (json ? System.err : System.out).println(Commands.run(List.of("dockerd", "--version")) + "\n");
+    } else if (wanted.removeIf(Row::ofContainers)) {
+      System.err.println("compare: the rows with containers are left out, since they need Docker Engines");
+    }
+    Path root = Path.of(System.getProperty("swarmd.root", "."));
+    Plan plan = new Plan(root, measured == null ? root : measured.toAbsolutePath(), release == null && engines, engineFailovers,
         tried ? TRIED_DIVISOR : 1, Optional.ofNullable(release).map(Path::toAbsolutePath));
     for (int round = 0; round < rounds; round++) {
       measure(plan, wanted, results);

@@ -7,11 +7,12 @@ import java.util.Optional;
  * The settings of the measurements.
  *
  * @param root the project directory
+ * @param measured the built checkout whose programs are {@link Side#SWARMD}
  * @param engineFailovers how often the Engines lose their leader; each failover takes 10 to 20 s
  * @param divisor reduces the number of calls, tasks and workers for a trial run; 1 for valid figures
  * @param release another built checkout, whose managers are measured in place of Engines
  */
-record Plan(Path root, boolean withEngines, int engineFailovers, int divisor, Optional<Path> release) {
+record Plan(Path root, Path measured, boolean withEngines, int engineFailovers, int divisor, Optional<Path> release) {
 
   /** What {@link Side#SWARMD} is compared with. */
   Side other(Row row) {

@@ -4,8 +4,15 @@ import java.util.Locale;
 
 /** The rows of the table, in order, with their goals. */
 enum Row {
-  THIRD_THOUSAND("new services, one caller: third thousand of a new manager", Unit.PER_SECOND, Goal.timesAsFast(0.6)),
-  AFTER_12000("the same after 12,000 calls", Unit.PER_SECOND, Goal.timesAsFast(1.1)),
+  FIRST_SERVICE("the first service of a new swarm, until its container runs", Unit.SECONDS, Goal.timesAsFast(1.0)),
+  LATER_SERVICE("a later service, until its container runs", Unit.SECONDS, Goal.timesAsFast(1.5)),
+  GROW("a service on an overlay network grows from 1 to 20 containers", Unit.SECONDS, Goal.timesAsFast(1.3)),
+  REPLACE("its 20 containers are replaced", Unit.SECONDS, Goal.timesAsFast(1.8)),
+  REMOVE("its 20 containers are removed", Unit.SECONDS, Goal.timesAsFast(2.5)),
+  DOCKER_LISTS("`docker service ls`, `service ps` and `node ls`", Unit.SECONDS, Goal.timesAsFast(1.0)),
+  MEMORY_BESIDE_ENGINE("memory of an idle worker; swarmd's comes on top of its Engine's", Unit.MIB, Goal.atMost(100)),
+  THIRD_THOUSAND("new services, one caller: third thousand of a new manager", Unit.PER_SECOND, Goal.timesAsFast(0.8)),
+  AFTER_12000("the same after 12,000 calls", Unit.PER_SECOND, Goal.timesAsFast(1.2)),
   THREE_MANAGERS("the same, three warm managers", Unit.PER_SECOND, Goal.timesAsFast(1.0)),
   CALLERS_16("new services, 16 callers, one manager", Unit.PER_SECOND, Goal.timesAsFast(1.5)),
   CALLERS_64("new services, 64 callers, one manager", Unit.PER_SECOND, Goal.timesAsFast(2.5)),
@@ -18,9 +25,9 @@ enum Row {
   JOIN_1000("1,000 workers join a warm manager", Unit.SECONDS, Goal.timesAsFast(1.0)),
   FAILOVER("leader killed, until the next change is accepted", Unit.SECONDS, Goal.atMost(1.2)),
   START("start of a manager until its node is READY", Unit.SECONDS, Goal.atMost(1.8)),
-  MANAGER_MEMORY("memory of an idle manager", Unit.MIB, Goal.atMost(200)),
-  WORKER_MEMORY("memory of an idle worker", Unit.MIB, Goal.atMost(150)),
-  NODE_LS("list of nodes by the command line", Unit.SECONDS, Goal.atMost(0.3)),
+  MANAGER_MEMORY("memory of an idle manager", Unit.MIB, Goal.atMost(135)),
+  WORKER_MEMORY("memory of an idle worker, swarmd without an Engine", Unit.MIB, Goal.atMost(100)),
+  NODE_LS("list of nodes by the command line", Unit.SECONDS, Goal.timesAsFast(0.25)),
   TEAMS_CALLER("new services, one caller", Unit.PER_SECOND, Goal.timesAsFast(0.9)),
   TEAMS_CALLERS_16("new services, 16 callers", Unit.PER_SECOND, Goal.timesAsFast(0.9)),
   TEAMS_TASKS("1,000 tasks on 100 workers", Unit.SECONDS, Goal.timesAsFast(0.9)),
@@ -37,6 +44,11 @@ enum Row {
     this.what = what;
     this.unit = unit;
     this.goal = goal;
+  }
+
+  /** Whether both sides need Engines for the row. */
+  boolean ofContainers() {
+    return compareTo(MEMORY_BESIDE_ENGINE) <= 0;
   }
 
   /** Whether the row compares a policy of 20 teams with none, and is measured only on request. */

@@ -21,6 +21,7 @@ import java.util.function.ToDoubleFunction;
 record Subject(Set<Row> rows, Consumer<Trial> measure) {
 
   static final List<Subject> ALL = List.of(
+      new Subject(EnumSet.range(Row.FIRST_SERVICE, Row.MEMORY_BESIDE_ENGINE), Containers::measure),
       new Subject(EnumSet.of(Row.THIRD_THOUSAND, Row.AFTER_12000), Calls::oneCaller),
       new Subject(EnumSet.of(Row.THREE_MANAGERS), Calls::threeManagers),
       new Subject(EnumSet.of(Row.CALLERS_16, Row.CALLERS_64), Calls::manyCallers),
@@ -32,6 +33,59 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
       new Subject(EnumSet.of(Row.MANAGER_MEMORY, Row.WORKER_MEMORY, Row.NODE_LS), Programs::idle),
       new Subject(EnumSet.range(Row.TEAMS_CALLER, Row.TEAMS_LIST), Teams::besideNone),
       new Subject(EnumSet.of(Row.MILLION_UP, Row.MILLION_DOWN, Row.MILLION_LEADS_LOST), Tasks::million));
+
+  /** Real containers on two machines, in one overlay network. */
+  private static final class Containers {
+
+    private static final int TIMES = 3;
+    private static final int LATER_TIMES = 5;
+    private static final int LISTS = 15;
+    /** Each machine keeps one container, and so the network. */
+    private static final int KEPT = 2;
+    private static final String ON_WORKER = "node.role==worker";
+
+    private Containers() {}
+
+    static void measure(Trial trial) {
+      for (int time = 1; time < trial.size(TIMES) && trial.wants(Row.FIRST_SERVICE); time++) {
+        try (Turns<ContainerSwarm> turns = trial.startMachines()) {
+          first(turns);
+        }
+      }
+      try (Turns<ContainerSwarm> turns = trial.startMachines()) {
+        first(turns);
+        turns.warmUp(swarm -> swarm.create("second", "node.role==manager"));
+        turns.repeat(Row.LATER_SERVICE, trial.size(LATER_TIMES), swarm -> {
+          double seconds = swarm.create("later", ON_WORKER);
+          swarm.remove("later", KEPT);
+          return seconds;
+        });
+        boolean changes = trial.wants(Row.GROW) || trial.wants(Row.REPLACE) || trial.wants(Row.REMOVE);
+        int rounds = changes ? trial.size(TIMES) : trial.wants(Row.DOCKER_LISTS) ? 1 : 0;
+        for (int round = 0; round < rounds; round++) {
+          twenty(trial, turns, round == 0 ? trial.size(LISTS) : 0);
+        }
+      }
+    }
+
+    private static void first(Turns<ContainerSwarm> turns) {
+      // The swarm that was made last would else be measured while it still sets itself up.
+      Programs.rest();
+      turns.measure(Row.MEMORY_BESIDE_ENGINE, swarm -> Programs.mib(swarm.workerPid()));
+      turns.measure(Row.FIRST_SERVICE, swarm -> swarm.create("first", ON_WORKER));
+    }
+
+    private static void twenty(Trial trial, Turns<ContainerSwarm> turns, int lists) {
+      int replicas = 1 + trial.size(19);
+      turns.warmUp(swarm -> swarm.create("many", "node.platform.os==linux"));
+      turns.measure(Row.GROW, swarm -> swarm.grow("many", replicas));
+      turns.repeat(Row.DOCKER_LISTS, lists, swarm -> swarm.list("many"));
+      if (trial.wants(Row.REPLACE) || trial.wants(Row.REMOVE)) {
+        turns.measure(Row.REPLACE, swarm -> swarm.replace("many", replicas));
+      }
+      turns.measure(Row.REMOVE, swarm -> swarm.remove("many", KEPT));
+    }
+  }
 
   /** Creates services without tasks, and removes them between rounds. */
   private static final class Calls {
@@ -51,11 +105,11 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
     /** New managers become faster with each call. */
     static void oneCaller(Trial trial) {
       for (int time = 1; time < TIMES && trial.wants(Row.THIRD_THOUSAND); time++) {
-        try (Turns turns = trial.start(1)) {
+        try (Turns<Swarm> turns = trial.start(1)) {
           coldRounds(trial, turns);
         }
       }
-      try (Turns turns = trial.start(1)) {
+      try (Turns<Swarm> turns = trial.start(1)) {
         coldRounds(trial, turns);
         if (trial.wants(Row.AFTER_12000)) {
           warm(trial, turns, COLD_ROUND, Row.AFTER_12000);
@@ -63,7 +117,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
       }
     }
 
-    private static void coldRounds(Trial trial, Turns turns) {
+    private static void coldRounds(Trial trial, Turns<Swarm> turns) {
       for (int round = 1; round < COLD_ROUND; round++) {
         warmUp(trial, turns);
       }
@@ -71,25 +125,25 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
     }
 
     static void threeManagers(Trial trial) {
-      try (Turns turns = trial.start(3)) {
+      try (Turns<Swarm> turns = trial.start(3)) {
         warm(trial, turns, 0, Row.THREE_MANAGERS);
       }
     }
 
     /** @param rounds number of earlier rounds */
-    private static void warm(Trial trial, Turns turns, int rounds, Row row) {
+    private static void warm(Trial trial, Turns<Swarm> turns, int rounds, Row row) {
       for (int round = rounds; round < WARM_UP_ROUNDS; round++) {
         warmUp(trial, turns);
       }
       turns.repeat(row, trial.size(WARM_TIMES), swarm -> swarm.create(trial.size(ROUND), 1));
     }
 
-    private static void warmUp(Trial trial, Turns turns) {
+    private static void warmUp(Trial trial, Turns<Swarm> turns) {
       turns.warmUp(swarm -> swarm.create(trial.size(ROUND), 1));
     }
 
     static void manyCallers(Trial trial) {
-      try (Turns turns = trial.start(1)) {
+      try (Turns<Swarm> turns = trial.start(1)) {
         turns.warmUp(swarm -> swarm.create(trial.size(WARM_UP), WARM_UP_CALLERS));
         for (int time = 0; time < TIMES; time++) {
           turns.measure(Row.CALLERS_16, swarm -> swarm.create(trial.size(WIDE_ROUND), 16));
@@ -115,7 +169,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
     /** Uses new managers each time. The first pair also warms up this program, and does not count. */
     static void newManager(Trial trial) {
       for (int time = 0; time <= TIMES; time++) {
-        try (Turns turns = trial.start(1, WORKERS)) {
+        try (Turns<Swarm> turns = trial.start(1, WORKERS)) {
           if (time == 0) {
             turns.warmUp(swarm -> swarm.upAndDown(trial.size(1000)));
           } else {
@@ -126,7 +180,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
     }
 
     static void warmManager(Trial trial) {
-      try (Turns turns = trial.start(1, WORKERS)) {
+      try (Turns<Swarm> turns = trial.start(1, WORKERS)) {
         for (int round = 0; round < WARM_UP_ROUNDS; round++) {
           turns.warmUp(swarm -> swarm.upAndDown(trial.size(5000)));
         }
@@ -165,7 +219,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
           Row.TEAMS_TASKS, swarm -> swarm.upAndDown(trial.size(1000)).getFirst(),
           Row.TEAMS_LIST, swarm -> swarm.list(trial.size(1000), trial.size(50))));
       steps.keySet().retainAll(trial.wanted());
-      try (Turns turns = trial.startWithTeams(WORKERS)) {
+      try (Turns<Swarm> turns = trial.startWithTeams(WORKERS)) {
         for (int round = 0; round < trial.size(WARM_UP_ROUNDS); round++) {
           steps.values().forEach(step -> turns.warmUp(swarm -> {
             var _ = step.applyAsDouble(swarm);
@@ -186,10 +240,10 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
 
     /** The first pair only warms up this program, which simulates the joining workers. */
     static void join(Trial trial) {
-      try (Turns turns = trial.start(1)) {
+      try (Turns<Swarm> turns = trial.start(1)) {
         turns.warmUp(swarm -> swarm.join(trial.size(200)));
       }
-      try (Turns turns = trial.start(1)) {
+      try (Turns<Swarm> turns = trial.start(1)) {
         turns.measure(Row.JOIN_COLD, swarm -> swarm.join(trial.size(100)));
         if (trial.wants(Row.JOIN_100) || trial.wants(Row.JOIN_1000)) {
           turns.warmUp(swarm -> swarm.join(trial.size(1000)));
@@ -204,7 +258,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
     }
 
     static void loseLeader(Trial trial) {
-      try (Turns turns = trial.start(3)) {
+      try (Turns<Swarm> turns = trial.start(3)) {
         for (int time = 0; time < trial.size(FAILOVERS); time++) {
           if (time == trial.plan().engineFailovers()) {
             turns.leave(Side.ENGINE);
@@ -233,7 +287,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
     }
 
     static void idle(Trial trial) {
-      try (Turns turns = trial.start(1)) {
+      try (Turns<Swarm> turns = trial.start(1)) {
         if (trial.wants(Row.MANAGER_MEMORY)) {
           turns.measure(Row.MANAGER_MEMORY, swarm -> restingMib(swarm.managers().pids().getFirst()));
         }
@@ -255,9 +309,17 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
       return (System.nanoTime() - start) / 1e9;
     }
 
-    private static double restingMib(long pid) {
+    private static void rest() {
       long end = System.nanoTime() + REST.toNanos();
       Polling.until("the end of the wait", Duration.ofMillis(100), REST.multipliedBy(2), () -> System.nanoTime() >= end);
+    }
+
+    private static double restingMib(long pid) {
+      rest();
+      return mib(pid);
+    }
+
+    private static double mib(long pid) {
       return ProcessUse.of(pid).residentKib() / KIB_PER_MIB;
     }
   }

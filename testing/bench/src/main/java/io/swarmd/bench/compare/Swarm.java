@@ -17,12 +17,14 @@ import io.swarmd.bench.workload.Joining;
 import io.swarmd.bench.workload.Scaling;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Map;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The managers of one side with simulated workers, and the measurements they support. */
-final class Swarm implements AutoCloseable {
+final class Swarm implements Measured {
 
   private static final int REPORTS_PER_CALL = 1000;
   private static final int JOINS_IN_FLIGHT = 32;
@@ -64,8 +66,14 @@ final class Swarm implements AutoCloseable {
   }
 
   /** Seconds from the start until the node of the first manager was READY. */
-  double startSeconds() {
-    return startSeconds;
+  @Override
+  public Map<Row, Double> startFigures() {
+    return Map.of(Row.START, startSeconds);
+  }
+
+  @Override
+  public List<Long> pids() {
+    return managers.pids();
   }
 
   /** Runs a workload and returns its measurements in order. */

@@ -5,6 +5,7 @@ import io.swarmd.bench.cluster.LocalManagers;
 import io.swarmd.bench.measure.OtherPrograms.Use;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -25,14 +26,14 @@ record Trial(Plan plan, Set<Row> wanted, Results results) {
   }
 
   /** Starts new managers for both sides, to be measured in turn. */
-  Turns start(int managers) {
+  Turns<Swarm> start(int managers) {
     return start(managers, 0);
   }
 
   /** Like {@link #start(int)}, with workers that have joined. */
-  Turns start(int managers, int workers) {
-    Turns turns = new Turns(this);
-    turns.enter(Side.SWARMD, () -> Swarm.start(() -> LocalManagers.start(plan.root(), managers)));
+  Turns<Swarm> start(int managers, int workers) {
+    Turns<Swarm> turns = new Turns<>(this);
+    turns.enter(Side.SWARMD, () -> Swarm.start(() -> LocalManagers.start(plan.measured(), managers)));
     plan.release().ifPresent(other -> turns.enter(Side.RELEASE, () -> Swarm.start(() -> LocalManagers.start(other, managers))));
     if (plan.withEngines()) {
       turns.enter(Side.ENGINE, () -> Swarm.start(() -> Engines.start(plan.root(), managers)));
@@ -43,12 +44,20 @@ record Trial(Plan plan, Set<Row> wanted, Results results) {
     return turns;
   }
 
+  /** Starts two machines with Engines for each side. */
+  Turns<ContainerSwarm> startMachines() {
+    Turns<ContainerSwarm> turns = new Turns<>(this);
+    turns.enter(Side.SWARMD, () -> ContainerSwarm.start(plan.root(), Optional.of(plan.measured())));
+    turns.enter(plan.other(Row.GROW), () -> ContainerSwarm.start(plan.root(), plan.release()));
+    return turns;
+  }
+
   /** Starts a manager with a policy of 20 teams and one without, each with workers. */
-  Turns startWithTeams(int workers) {
-    Turns turns = new Turns(this);
+  Turns<Swarm> startWithTeams(int workers) {
+    Turns<Swarm> turns = new Turns<>(this);
     for (Side side : List.of(Side.SWARMD, Side.NO_POLICY)) {
       String folder = side == Side.SWARMD ? "hollow" : "hollow-no-policy";
-      turns.enter(side, () -> Swarm.start(() -> LocalManagers.startIn(folder, plan.root(), 1, "")));
+      turns.enter(side, () -> Swarm.start(() -> LocalManagers.startIn(folder, plan.measured(), 1, "")));
     }
     turns.warmUp(swarm -> swarm.join(size(workers)));
     turns.prepare((side, swarm) -> swarm.useTeams(side == Side.SWARMD));
@@ -56,9 +65,9 @@ record Trial(Plan plan, Set<Row> wanted, Results results) {
   }
 
   /** Starts one new manager of this project only, with the given heap size. */
-  void alone(String heap, Consumer<Turns> measure) {
-    try (Turns turns = new Turns(this)) {
-      turns.enter(Side.SWARMD, () -> Swarm.start(() -> LocalManagers.start(plan.root(), 1, "-Xmx" + heap)));
+  void alone(String heap, Consumer<Turns<Swarm>> measure) {
+    try (Turns<Swarm> turns = new Turns<>(this)) {
+      turns.enter(Side.SWARMD, () -> Swarm.start(() -> LocalManagers.start(plan.measured(), 1, "-Xmx" + heap)));
       measure.accept(turns);
     }
   }

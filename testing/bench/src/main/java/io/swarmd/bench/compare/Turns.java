@@ -17,10 +17,10 @@ import java.util.function.ToDoubleFunction;
  * Runs each step on both sides in turn, so that other load on the machine affects both equally. The sides take turns to begin.
  * If a side fails, it is dropped and the other continues.
  */
-final class Turns implements AutoCloseable {
+final class Turns<S extends Measured> implements AutoCloseable {
 
   private final Trial trial;
-  private final Map<Side, Swarm> swarms = new EnumMap<>(Side.class);
+  private final Map<Side, S> swarms = new EnumMap<>(Side.class);
   /** The steps in which the last side begins next time. Two steps that follow each other would else never change their order. */
   private final Set<Set<Row>> lastFirst = new HashSet<>();
 
@@ -29,15 +29,15 @@ final class Turns implements AutoCloseable {
   }
 
   /** Adds a side and starts its managers. */
-  void enter(Side side, Supplier<Swarm> start) {
+  void enter(Side side, Supplier<S> start) {
     step(side, Set.of(Row.START), () -> {
       swarms.put(side, start.get());
-      return Map.of(Row.START, swarms.get(side).startSeconds());
+      return swarms.get(side).startFigures();
     });
   }
 
   /** Runs a step that differs by side, without recording it. */
-  void prepare(BiConsumer<Side, Swarm> step) {
+  void prepare(BiConsumer<Side, S> step) {
     for (Side side : List.copyOf(swarms.keySet())) {
       step(side, Set.of(), () -> {
         step.accept(side, swarms.get(side));
@@ -47,7 +47,7 @@ final class Turns implements AutoCloseable {
   }
 
   /** Runs the step once on every side without recording it. */
-  void warmUp(Consumer<Swarm> step) {
+  void warmUp(Consumer<S> step) {
     each(Set.of(), swarm -> {
       step.accept(swarm);
       return Map.of();
@@ -55,19 +55,19 @@ final class Turns implements AutoCloseable {
   }
 
   /** Runs the step once on every side and records its figure. */
-  void measure(Row row, ToDoubleFunction<Swarm> step) {
+  void measure(Row row, ToDoubleFunction<S> step) {
     each(Set.of(row), swarm -> Map.of(row, step.applyAsDouble(swarm)));
   }
 
   /** Measures a row several times, if it is wanted. */
-  void repeat(Row row, int times, ToDoubleFunction<Swarm> step) {
+  void repeat(Row row, int times, ToDoubleFunction<S> step) {
     for (int time = 0; time < times && trial.wants(row); time++) {
       measure(row, step);
     }
   }
 
   /** Runs the step once on every side and records its figures for these rows. */
-  void each(Set<Row> rows, Function<Swarm, Map<Row, Double>> step) {
+  void each(Set<Row> rows, Function<S, Map<Row, Double>> step) {
     List<Side> order = new ArrayList<>(swarms.keySet());
     boolean reversed = lastFirst.remove(rows);
     if (!reversed) {
@@ -90,12 +90,12 @@ final class Turns implements AutoCloseable {
   }
 
   private List<Long> processes(Side side) {
-    return swarms.containsKey(side) ? swarms.get(side).managers().pids() : List.of();
+    return swarms.containsKey(side) ? swarms.get(side).pids() : List.of();
   }
 
   /** Stops a side that has enough measurements. */
   void leave(Side side) {
-    Swarm swarm = swarms.remove(side);
+    S swarm = swarms.remove(side);
     if (swarm != null) {
       try {
         swarm.close();

@@ -3,10 +3,12 @@ package io.swarmd.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.ParameterException;
 
 @Tag("longer")
@@ -25,6 +27,12 @@ class CompareTest {
     assertThat(Compare.wanted(Set.of(), true)).contains(Row.START, Row.MILLION_UP).noneMatch(Row::ofTeams);
     assertThat(Compare.wanted(Set.of(Row.START), false)).containsExactly(Row.START);
     assertThat(Compare.wanted(Set.of(Row.MILLION_UP), false)).containsExactly(Row.MILLION_UP);
+  }
+
+  @Test
+  void aFolderWithoutTheProgramIsRefused(@TempDir Path empty) {
+    assertThat(Compare.commandLine().execute("--engine", empty.toString())).isEqualTo(2);
+    assertThat(Compare.commandLine().execute("--swarmd", empty.toString())).isEqualTo(2);
   }
 
   @Test

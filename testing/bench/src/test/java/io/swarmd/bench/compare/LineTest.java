@@ -35,8 +35,8 @@ class LineTest {
 
   @Test
   void aGoalOfItsOwnIsMissedAboveIt() {
-    assertThat(line(Row.MANAGER_MEMORY, List.of(201.0), List.of(900.0)).missed()).isTrue();
-    assertThat(line(Row.MANAGER_MEMORY, List.of(200.0), List.of(1.0)).missed()).isFalse();
+    assertThat(line(Row.MANAGER_MEMORY, List.of(136.0), List.of(900.0)).missed()).isTrue();
+    assertThat(line(Row.MANAGER_MEMORY, List.of(135.0), List.of(1.0)).missed()).isFalse();
   }
 
   @Test

@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 class TurnsTest {
 
   private final Results results = new Results();
-  private final Trial trial =
-      new Trial(new Plan(Path.of("."), true, 3, 20, Optional.empty()), Set.of(Row.CALLERS_16, Row.CALLERS_64), results);
+  private final Trial trial = new Trial(
+      new Plan(Path.of("."), Path.of("."), true, 3, 20, Optional.empty()), Set.of(Row.CALLERS_16, Row.CALLERS_64), results);
 
   @Test
   void aSideThatDoesNotStartIsReportedAndLeftOut() {
-    try (Turns turns = new Turns(trial)) {
+    try (Turns<Swarm> turns = new Turns<>(trial)) {
       turns.enter(Side.ENGINE, () -> {
         throw new BenchFailure("no disk");
       });

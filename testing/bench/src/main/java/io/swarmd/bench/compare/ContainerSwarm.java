@@ -1,0 +1,155 @@
+package io.swarmd.bench.compare;
+
+import io.swarmd.bench.cluster.Commands;
+import io.swarmd.bench.cluster.EngineMachine;
+import io.swarmd.bench.cluster.Polling;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * A manager and a worker that both run real containers, driven by the {@code docker} command. The events of the Engines say when
+ * a step has ended, because polling would take processor time from it.
+ */
+final class ContainerSwarm implements Measured {
+
+  private static final String IMAGE = "sleeper:1";
+  private static final Duration LOOK = Duration.ofMillis(100);
+  private static final Duration LIMIT = Duration.ofSeconds(120);
+
+  private final EngineMachine manager;
+  private final EngineMachine worker;
+  private final AtomicInteger started = new AtomicInteger();
+  private final AtomicInteger created = new AtomicInteger();
+  private final AtomicInteger destroyed = new AtomicInteger();
+
+  private ContainerSwarm(Path root, Optional<Path> checkout) {
+    this.manager = new EngineMachine(root, checkout);
+    this.worker = new EngineMachine(root, checkout);
+  }
+
+  /** @param checkout whose {@code swarmd} has the swarm; without one the Engines have it */
+  static ContainerSwarm start(Path root, Optional<Path> checkout) {
+    ContainerSwarm swarm = new ContainerSwarm(root, checkout);
+    try {
+      swarm.form();
+      return swarm;
+    } catch (RuntimeException failed) {
+      swarm.close();
+      throw failed;
+    }
+  }
+
+  private void form() {
+    for (EngineMachine machine : List.of(manager, worker)) {
+      machine.awaitStart();
+      loadImage(machine);
+      machine.watchContainers(this::count);
+    }
+    manager.swarm("swarm", "init", "--advertise-addr", manager.address(), "--listen-addr", manager.address() + ":2377");
+    worker.swarm("swarm", "join", "--advertise-addr", worker.address(), "--listen-addr", worker.address() + ":2377",
+        "--token", manager.swarm("swarm", "join-token", "--quiet", "worker"), manager.address() + ":2377");
+    Polling.until("two nodes READY", LOOK, LIMIT,
+        () -> manager.swarm("node", "ls", "--format={{.Status}}").equals("Ready\nReady"));
+    manager.swarm("network", "create", "--driver=overlay", "net");
+  }
+
+  /** Each import would give the image another id, and swarmd would then send it from node to node. */
+  private static void loadImage(EngineMachine machine) {
+    Path saved = Path.of(System.getProperty("java.io.tmpdir"), "sleeper.tar");
+    if (Files.exists(saved)) {
+      machine.engine("load", "--input", saved.toString());
+    } else {
+      String files = saved + ".files";
+      Commands.run(List.of("sh", "-c", "tar -chf \"$0\" -C \"$(dirname \"$(command -v busybox)\")\" busybox", files));
+      machine.engine("import", files, IMAGE);
+      machine.engine("save", "--output", saved.toString(), IMAGE);
+    }
+  }
+
+  private void count(String event) {
+    switch (event) {
+      case "create" -> created.incrementAndGet();
+      case "start" -> started.incrementAndGet();
+      case "destroy" -> destroyed.incrementAndGet();
+      default -> { }
+    }
+  }
+
+  /**
+   * Seconds until the container of a new service runs. It has no virtual IP: Docker needs IPVS for that, and would be measured
+   * with its errors on a kernel without.
+   *
+   * @param constraint where its tasks may run
+   */
+  double create(String service, String constraint) {
+    return untilStarted(1, "service", "create", "--detach", "--name", service, "--network=net", "--endpoint-mode=dnsrr",
+        "--constraint", constraint, "--no-resolve-image", "--stop-signal=KILL", "--update-parallelism=0",
+        IMAGE, "/busybox", "sleep", "1000000");
+  }
+
+  /** Seconds until a service of one container has this many. */
+  double grow(String service, int replicas) {
+    return untilStarted(replicas - 1, "service", "scale", "--detach", service + "=" + replicas);
+  }
+
+  /** Seconds until new containers run in place of all that a service has. */
+  double replace(String service, int replicas) {
+    return untilStarted(replicas, "service", "update", "--detach", "--force", "--no-resolve-image", service);
+  }
+
+  /**
+   * Seconds until the containers of a service are gone, also those that had stopped before.
+   *
+   * @param others how many containers other services have
+   */
+  double remove(String service, int others) {
+    return seconds(destroyed, created.get() - others, "service", "rm", service);
+  }
+
+  /** Seconds for three usual lists. */
+  double list(String service) {
+    long start = System.nanoTime();
+    manager.swarm("service", "ls");
+    manager.swarm("service", "ps", service);
+    manager.swarm("node", "ls");
+    return (System.nanoTime() - start) / 1e9;
+  }
+
+  private double untilStarted(int containers, String... command) {
+    double seconds = seconds(started, started.get() + containers, command);
+    // A container that ends at once must not count, and the next step must not meet the rest of this one.
+    Polling.until("all tasks RUNNING", LOOK, LIMIT,
+        () -> manager.swarm("service", "ls", "--format={{.Replicas}}").lines().allMatch(line -> line.matches("(\\d+)/\\1")));
+    return seconds;
+  }
+
+  private double seconds(AtomicInteger events, int goal, String... command) {
+    long start = System.nanoTime();
+    manager.swarm(command);
+    Polling.until("the end of docker " + command[0] + " " + command[1], Duration.ofMillis(5), LIMIT, () -> events.get() >= goal);
+    return (System.nanoTime() - start) / 1e9;
+  }
+
+  long workerPid() {
+    return worker.nodePid();
+  }
+
+  @Override
+  public List<Long> pids() {
+    return List.of(manager.pid(), worker.pid());
+  }
+
+  @Override
+  public void close() {
+    try (manager; worker) {
+      // A container that ends with its machine leaves its control groups behind.
+      if (created.get() > destroyed.get()) {
+        seconds(destroyed, created.get(), ("service rm " + manager.swarm("service", "ls", "--quiet")).split("\\s+"));
+      }
+    }
+  }
+}
