@@ -11,13 +11,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * Lets a feature of the node call a manager with a generated blocking stub. Each call has its own connection, so that heartbeats
- * never wait behind an image or a volume. Thread-safe.
+ * Lets a feature of the node call a manager with a generated blocking stub. Each stream has its own connection, so that
+ * heartbeats never wait behind an image or a volume. Unary calls that overlap share one: tasks start together, and each would
+ * else cost both nodes a TLS handshake. Thread-safe.
  */
 public final class ManagerRpc {
 
@@ -25,6 +27,20 @@ public final class ManagerRpc {
   private static final int SILENCE_MINUTES = 10;
 
   private final DispatcherConnections managers;
+  /** The connection that the next unary call may use too. */
+  private Optional<Shared> current = Optional.empty();
+
+  /** A connection that ends with its last call. */
+  private static final class Shared {
+
+    private final DispatcherClient manager;
+    private int calls;
+    private boolean available = true;
+
+    Shared(DispatcherClient manager) {
+      this.manager = manager;
+    }
+  }
 
   public ManagerRpc(DispatcherConnections managers) {
     this.managers = managers;
@@ -45,15 +61,34 @@ public final class ManagerRpc {
 
   /** Makes a unary call. Throws a {@link StatusRuntimeException} if it fails or no manager is known. */
   public <T> T call(Function<Channel, T> stub) {
-    DispatcherClient manager = connect();
-    boolean available = true;
+    Shared connection = acquire();
+    Status.Code outcome = Status.Code.OK;
     try {
-      return stub.apply(manager.channel());
+      return stub.apply(connection.manager.channel());
     } catch (StatusRuntimeException failure) {
-      available = failure.getStatus().getCode() != Status.Code.UNAVAILABLE;
+      outcome = failure.getStatus().getCode();
       throw failure;
     } finally {
-      manager.close(available);
+      release(connection, outcome);
+    }
+  }
+
+  private synchronized Shared acquire() {
+    Shared connection = current.orElseGet(() -> new Shared(connect()));
+    current = Optional.of(connection);
+    connection.calls++;
+    return connection;
+  }
+
+  /** After a failure, the next call chooses a manager again. */
+  private synchronized void release(Shared connection, Status.Code outcome) {
+    connection.calls--;
+    connection.available &= outcome != Status.Code.UNAVAILABLE;
+    if (connection.calls == 0 || outcome != Status.Code.OK) {
+      current = current.filter(other -> other != connection);
+    }
+    if (connection.calls == 0) {
+      connection.manager.close(connection.available);
     }
   }
 

@@ -183,6 +183,17 @@ class ManagersImagesTest {
   }
 
   @Test
+  void callsThatOverlapShareAConnectionUntilOneFails() {
+    images.managers().call(_ -> {
+      assertThat(images.find(of("t1"))).contains(found());
+      assertThatThrownBy(() -> images.find(of("t2"))).isInstanceOf(TemporaryFailure.class);
+      assertThat(closed).isEmpty();
+      return images.find(of("t1"));
+    });
+    assertThat(closed).containsExactly(true, false);
+  }
+
+  @Test
   void aPartIsReadFromAnyByteOn() throws IOException {
     ReadImageRequest request = ReadImageRequest.newBuilder().setDigest("layer").setOffset(1_000_001).build();
     try (InputStream part = images.read(request)) {
