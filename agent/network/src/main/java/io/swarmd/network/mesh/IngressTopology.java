@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
  * @param self this node in the ingress network
  * @param peers the other nodes there
  * @param gateways the bridges that lead to tasks
- * @param containers the connections that Docker Engines made to their bridges, whose interfaces must be looked up
+ * @param containers the connections that Docker Engines made to their bridges, whose interfaces must be looked up; only
+ *     those of tasks with ports, since no other task is sent its own packets
  * @param engines whether any other node is a Docker Engine
  */
 record IngressTopology(Optional<IngressPeer> self, Set<IngressPeer> peers, Set<String> gateways,
@@ -35,11 +36,12 @@ record IngressTopology(Optional<IngressPeer> self, Set<IngressPeer> peers, Set<S
         .filter(other -> !other.getNodeId().equals(node.getId()))
         .flatMap(other -> IngressPeer.of(other.getNodeId(), other.getIngressAddressesList()).stream())
         .collect(Collectors.toSet());
-    Set<OutsideLink> links = tasks.stream().map(LocalTask::outside).collect(Collectors.toSet());
     Set<String> gateways = new HashSet<>(ownGateways);
-    links.forEach(link -> gateways.add(link.gateway()));
+    tasks.forEach(task -> gateways.add(task.outside().gateway()));
     gateways.remove(OutsideLink.NONE.gateway());
-    links.removeIf(link -> link.gateway().equals(GatewayBridge.LINK));
+    Set<OutsideLink> links = tasks.stream().filter(local -> local.task().getEndpoint().getPortsCount() > 0)
+        .map(LocalTask::outside).filter(link -> !link.gateway().isEmpty() && !link.gateway().equals(GatewayBridge.LINK))
+        .collect(Collectors.toSet());
     return new IngressTopology(
         self, peers, gateways, links, state.nodes().values().stream().anyMatch(NetworkNode::getEngine));
   }
