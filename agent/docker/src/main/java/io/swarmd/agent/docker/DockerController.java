@@ -26,6 +26,7 @@ import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.TaskCounters;
+import io.swarmd.model.engine.EngineApi;
 import io.swarmd.model.engine.NewerOption;
 import io.swarmd.model.expansion.PayloadTemplates;
 import io.swarmd.model.expansion.SecretVariables;
@@ -70,6 +71,8 @@ final class DockerController implements TaskController {
   /** Whether this process started the container, and not an earlier one. */
   private volatile boolean startedHere;
   private volatile Consumer<String> progress = _ -> { };
+  /** Whether the started container has a health check. */
+  private volatile boolean checked;
   private volatile boolean ending;
   private volatile boolean over;
   private volatile Optional<ContainerMeter> meter = Optional.empty();
@@ -150,7 +153,7 @@ final class DockerController implements TaskController {
 
   @Override
   public CompletableFuture<Void> start() {
-    return CallOrder.then(runLocked(this::startNow), this::awaitHealth);
+    return CallOrder.then(runLocked(this::startNow), () -> checked ? awaitHealth() : CompletableFuture.completedFuture(null));
   }
 
   private void startNow() {
@@ -180,6 +183,7 @@ final class DockerController implements TaskController {
       watchHealth(started, waitsForHealth());
     }
     recordStatus(started);
+    checked = started.isChecked() || health.isPresent();
   }
 
   private void fill(TaskFiles files) {
@@ -344,12 +348,14 @@ final class DockerController implements TaskController {
     over = true;
     pull.cancel();
     incoming.cancel();
-    return runLocked(() -> {
-      if (find().filter(found -> found.isOfTask(taskId())).isPresent()) {
+    return runLocked(() -> find().filter(found -> found.isOfTask(taskId())).ifPresent(container -> {
+      if (container.hasEnded()) {
+        recordStatus(container);
+      } else {
         stop();
         find().ifPresent(this::recordStatus);
       }
-    });
+    }));
   }
 
   private void stop() {
@@ -447,7 +453,8 @@ final class DockerController implements TaskController {
 
     private void requireOptions() {
       List<NewerOption> asked = NewerOption.of(wanted.task().getSpec());
-      if (asked.isEmpty()) {
+      // The docker command sets "init" in each service, and every Engine knows that.
+      if (NewerOption.missing(asked, new EngineApi(0), false).isEmpty()) {
         return;
       }
       context.engine().api().ifPresent(api -> NewerOption.missing(asked, api, false).ifPresent(missing -> {

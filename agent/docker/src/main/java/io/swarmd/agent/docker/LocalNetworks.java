@@ -8,6 +8,8 @@ import io.swarmd.agent.docker.request.NetworkRequest;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.api.IPAMConfig;
 import io.swarmd.model.network.EngineCopy;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -60,7 +62,7 @@ final class LocalNetworks {
             + "itself: for " + network.name() + ", use nodes whose Engine is, a network of a driver such as bridge, or ports "
             + "published in host mode");
       }
-      if (!network.predefined()) {
+      if (!network.predefined() && !hasCopy(network)) {
         lock.lock();
         try {
           make(network);
@@ -68,6 +70,16 @@ final class LocalNetworks {
           lock.unlock();
         }
       }
+    }
+  }
+
+  /** Whether an earlier task has made the network. That needs no lock, since a network that is in {@link #use} stays. */
+  private boolean hasCopy(NetworkRequest network) {
+    try {
+      return network.id().equals(engine.json("/networks/" + URLEncoder.encode(network.name(), StandardCharsets.UTF_8))
+          .path("Labels").path(EngineCopy.LABEL).textValue());
+    } catch (EngineRefusal missing) {
+      return false;
     }
   }
 

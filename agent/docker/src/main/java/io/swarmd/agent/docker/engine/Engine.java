@@ -1,6 +1,7 @@
 package io.swarmd.agent.docker.engine;
 
 import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.DockerClient;
@@ -40,7 +41,7 @@ public final class Engine implements AutoCloseable {
   private static final Duration CONNECT = Duration.ofSeconds(5);
   private static final int MULTIPLE_CHOICES = 300;
   private static final int EMPTY_TAR_BYTES = 1024;
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
   private final String address;
   private final DockerHttpClient http;
@@ -172,6 +173,18 @@ public final class Engine implements AutoCloseable {
   /** Makes a call and parses the JSON answer. */
   public JsonNode json(String path) {
     return readJson(DockerHttpClient.Request.builder().method(DockerHttpClient.Request.Method.GET).path(path).build());
+  }
+
+  /**
+   * Makes a call and parses the answer into a class of the library, without its raw values. To keep those, the library converts
+   * each object again for every level that it is nested in.
+   */
+  public <A> A read(String path, Class<A> type) {
+    try (DockerHttpClient.Response response = open(path)) {
+      return JSON.readValue(response.getBody().readAllBytes(), type);
+    } catch (IOException broken) {
+      throw gone(broken);
+    }
   }
 
   private JsonNode readJson(DockerHttpClient.Request request) {

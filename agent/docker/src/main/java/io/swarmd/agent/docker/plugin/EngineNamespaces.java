@@ -40,6 +40,9 @@ public final class EngineNamespaces {
   /** The paths at which this process may see the namespace. */
   static List<Path> places(String sandboxKey) {
     Path file = Path.of(sandboxKey);
+    if (isNamespace(file)) {
+      return List.of(file);
+    }
     return Stream.concat(Stream.of(file), engines().map(process -> within(process.resolve("root"), file))).toList();
   }
 

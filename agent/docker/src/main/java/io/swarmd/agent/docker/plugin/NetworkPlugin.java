@@ -248,7 +248,7 @@ public final class NetworkPlugin implements AutoCloseable {
 
     private static Optional<Network> find(Engine engine, String network) {
       try {
-        return Optional.of(engine.ask(client -> client.inspectNetworkCmd().withNetworkId(network).exec()));
+        return Optional.of(engine.read("/networks/" + network, Network.class));
       } catch (EngineRefusal refused) {
         if (refused.isNotFound()) {
           return Optional.empty();
