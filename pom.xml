@@ -82,6 +82,7 @@
     <slf4j.version>2.0.17</slf4j.version>
     <logback.version>1.5.20</logback.version>
     <commons-compress.version>1.28.0</commons-compress.version>
+    <zstd-jni.version>1.5.7-9</zstd-jni.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jetty.version>12.1.15</jetty.version>
     <jackson.version>2.20.1</jackson.version>
@@ -304,6 +305,11 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-compress</artifactId>
         <version>${commons-compress.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd-jni.version}</version>
       </dependency>
       <dependency>
         <groupId>com.code-intelligence</groupId>

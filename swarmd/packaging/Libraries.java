@@ -21,10 +21,10 @@ import java.util.zip.ZipOutputStream;
 final class Libraries {
 
   private static final Pattern NATIVE = Pattern.compile(".*\\.(so|dll|jnilib|dylib|a)");
-  /** As RocksDB, JNA and Conscrypt write it. Netty's own, in the library of Ratis, are for a transport that nobody uses here. */
+  /** As the libraries write it. Netty's own, in the library of Ratis, are for a transport that nobody uses here. */
   private static final Pattern HERE = Pattern.compile(switch (System.getProperty("os.arch")) {
-    case "amd64" -> ".*linux(64|-x86[-_]64)[./].*";
-    case "aarch64" -> ".*linux-aarch_?64[./].*";
+    case "amd64" -> ".*linux(64|-x86[-_]64|/amd64)[./].*";
+    case "aarch64" -> ".*linux[-/]aarch_?64[./].*";
     default -> throw new IllegalStateException("There are no packages for " + System.getProperty("os.arch"));
   });
 

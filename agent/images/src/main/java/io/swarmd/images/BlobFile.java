@@ -3,6 +3,7 @@ package io.swarmd.images;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.io.PushbackInputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -16,19 +17,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A blob that is fetched from another node. It can be read while it downloads. Its last byte is held back until the digest is
- * verified, so that no reader gets a complete but corrupt blob.
+ * A blob that is fetched from another node, and kept in the compressed blocks in which it came. It can be read while it
+ * downloads. Its last block is held back until the digest is verified, so that no reader gets a complete but corrupt blob.
  */
 final class BlobFile {
 
   private static final Logger log = LoggerFactory.getLogger(BlobFile.class);
-  private static final int BUFFER = 1 << 18;
 
   private final Blob blob;
   private final Path path;
   private final InstantSource clock;
   private MessageDigest digest = Blob.newDigest();
+  /** How many bytes of the blob are here. */
+  private long received;
+  /** How many bytes they take in the file. */
   private long written;
+  /** How many bytes of the file readers may have. */
+  private long released;
   /** Counts how often the download restarted because the blob was corrupt. */
   private int attempt;
   /** Whether some bytes were hashed but not written, because the disk is full. */
@@ -88,19 +93,22 @@ final class BlobFile {
   }
 
   private synchronized long length() {
-    return written;
+    return received;
   }
 
   /** Returns the source's error, if any. A local write failure is thrown. */
   private Optional<String> readFrom(BlobSources.Source source, FileChannel file) throws IOException {
-    byte[] buffer = new byte[BUFFER];
-    try (InputStream input = source.read(blob.digest(), length())) {
+    Block block = new Block();
+    try (var input = new PushbackInputStream(source.read(blob.digest(), length()), CompressedBlobs.MARKER_BYTES)) {
+      boolean isEncoded = CompressedBlobs.skipMarker(blob.digest(), input);
       while (length() < blob.size()) {
-        int taken = input.read(buffer, 0, (int) Math.min(buffer.length, blob.size() - length()));
-        if (taken < 0) {
+        int wanted = (int) Math.min(Block.SIZE, blob.size() - length());
+        boolean isWhole = isEncoded ? block.readEncoded(input, wanted) : block.readPlain(input, wanted) == wanted;
+        if (!isWhole) {
           return Optional.of("it ended after " + length() + " of " + blob.size() + " bytes");
         }
-        write(file, ByteBuffer.wrap(buffer, 0, taken));
+        write(file, block);
+        source.delivered(wanted);
       }
     } catch (UnwrittenException full) {
       throw new IOException(
@@ -119,11 +127,11 @@ final class BlobFile {
     }
   }
 
-  private void write(FileChannel file, ByteBuffer bytes) throws IOException {
-    int length = bytes.remaining();
-    digest.update(bytes.duplicate());
+  private void write(FileChannel file, Block block) throws IOException {
+    digest.update(block.plain());
+    ByteBuffer bytes = block.encoded();
+    long position = written;
     try {
-      long position = length();
       while (bytes.hasRemaining()) {
         position += file.write(bytes, position);
       }
@@ -132,7 +140,11 @@ final class BlobFile {
       throw new UnwrittenException(full);
     }
     synchronized (this) {
-      written += length;
+      written = position;
+      received += block.plain().remaining();
+      if (received < blob.size()) {
+        released = written;
+      }
       used = clock.instant();
       notifyAll();
     }
@@ -141,6 +153,7 @@ final class BlobFile {
   private synchronized Optional<String> check() {
     if (Blob.digest(digest).equals(blob.digest())) {
       complete = true;
+      released = written;
       notifyAll();
       return Optional.empty();
     }
@@ -151,18 +164,34 @@ final class BlobFile {
   private synchronized void beginAnew() {
     digest = Blob.newDigest();
     isDamaged = false;
+    received = 0;
     written = 0;
+    released = 0;
     attempt++;
     notifyAll();
   }
 
   /** Opens the blob at an offset; the stream waits for bytes that are yet to come. The caller closes it. */
   InputStream open(long offset) throws IOException {
-    synchronized (this) {
-      // The reader or the fetching thread creates the file, whichever is first. CREATE works only with WRITE.
-      return new Follower(FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.READ),
-          offset, attempt);
+    return CompressedBlobs.decompress(follow(), blob.size(), offset);
+  }
+
+  /** Like {@link #open}, but returns the blocks as they came. Waits until the blob has come as far as the offset. */
+  InputStream openCompressed(long offset) throws IOException {
+    InputStream blocks = follow();
+    try {
+      Block.skip(blocks, offset / Block.SIZE);
+      return blocks;
+    } catch (IOException failure) {
+      blocks.close();
+      throw failure;
     }
+  }
+
+  private synchronized InputStream follow() throws IOException {
+    // The reader or the fetching thread creates the file, whichever is first. CREATE works only with WRITE.
+    return new Follower(FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.READ),
+        attempt);
   }
 
   private final class Follower extends InputStream {
@@ -171,9 +200,8 @@ final class BlobFile {
     private final int ofAttempt;
     private long position;
 
-    Follower(FileChannel file, long position, int ofAttempt) {
+    Follower(FileChannel file, int ofAttempt) {
       this.file = file;
-      this.position = position;
       this.ofAttempt = ofAttempt;
     }
 
@@ -197,6 +225,13 @@ final class BlobFile {
       return taken;
     }
 
+    @Override
+    public long skip(long bytes) throws IOException {
+      long skipped = bytes <= 0 ? 0 : Math.min(bytes, awaitMore());
+      position += skipped;
+      return skipped;
+    }
+
     /** The number of bytes that can be read now; 0 at the end. */
     private long awaitMore() throws IOException {
       synchronized (BlobFile.this) {
@@ -205,9 +240,8 @@ final class BlobFile {
           if (attempt != ofAttempt) {
             throw new IOException("blob " + blob.digest() + " came wrong and begins anew");
           }
-          long end = complete ? blob.size() : Math.min(written, blob.size() - 1);
-          if (position < end || complete) {
-            return Math.max(0, end - position);
+          if (position < released || complete) {
+            return released - position;
           }
           if (!coming) {
             throw new IOException(failure.map(Throwable::getMessage).orElse("blob " + blob.digest() + " does not come"),

@@ -9,8 +9,14 @@ public interface BlobSources {
   /** A node that has the image. */
   interface Source {
 
-    /** Opens a blob at an offset; the stream ends early when the node fails. The caller closes it. */
+    /**
+     * Opens a blob at the start of a block. The stream has plain bytes or {@linkplain CompressedBlobs#marked marked} blocks, and
+     * ends early when the node fails. The caller closes it.
+     */
     InputStream read(String digest, long offset) throws IOException;
+
+    /** Reports that more of a blob has come from this node, in plain bytes. */
+    default void delivered(int bytes) {}
   }
 
   /**

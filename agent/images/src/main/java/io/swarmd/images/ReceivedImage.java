@@ -76,8 +76,24 @@ public final class ReceivedImage {
    * image has no such blob. The caller closes it.
    */
   public Optional<InputStream> open(String digest, long offset) throws IOException {
-    Optional<Blob> blob = blob(digest).filter(wanted -> !over || files.isHere(wanted));
+    Optional<Blob> blob = offered(digest);
     return blob.isEmpty() ? Optional.empty() : Optional.of(open(blob.get(), offset));
+  }
+
+  /** Like {@link #open(String, long)}, but returns compressed blocks. Those that came from another node go on as they are. */
+  public Optional<InputStream> openCompressed(String digest, long offset) throws IOException {
+    Optional<Blob> blob = offered(digest);
+    if (blob.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<InputStream> plain =
+        Manifest.isManifest(blob.get().mediaType()) ? Optional.of(open(blob.get(), offset)) : own.open(blob.get(), offset);
+    return Optional.of(
+        plain.isPresent() ? CompressedBlobs.compress(plain.get()) : files.fetch(blob.get(), sources).openCompressed(offset));
+  }
+
+  private Optional<Blob> offered(String digest) {
+    return blob(digest).filter(wanted -> !over || files.isHere(wanted));
   }
 
   /** Reports that the Engine has the image, or does not want it any more. */

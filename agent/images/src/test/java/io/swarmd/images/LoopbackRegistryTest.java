@@ -167,11 +167,11 @@ class LoopbackRegistryTest {
 
   @Test
   @Tag("images-between-nodes-9")
-  void anotherNodeContinuesAtTheByteWhereOneDied() throws Exception {
+  void anotherNodeContinuesAtTheBlockWhereOneDied() throws Exception {
     receive(image.platform(), (digest, offset) -> new ByteArrayInputStream(image.part(digest), 0, 600_000), this::good);
     assertThat(get("/v2/app/blobs/" + layer).body()).isEqualTo(image.layers.getFirst());
-    assertThat(reads).containsExactly("600000 of " + SIZE);
-    assertThat(failures).containsExactly("it ended after 600000 of " + SIZE + " bytes");
+    assertThat(reads).containsExactly("524288 of " + SIZE);
+    assertThat(failures).containsExactly("it ended after 524288 of " + SIZE + " bytes");
   }
 
   @Test
@@ -219,9 +219,9 @@ class LoopbackRegistryTest {
     CountDownLatch rest = new CountDownLatch(1);
     ReceivedImage coming = receive(image.platform(), (digest, offset) -> slow(digest, rest));
     try (InputStream third = parts.image(image.platform().digest()).orElseThrow().open(layer, 0).orElseThrow()) {
-      assertThat(third.readNBytes(SIZE / 2)).isEqualTo(Arrays.copyOf(image.layers.getFirst(), SIZE / 2));
+      assertThat(third.readNBytes(Block.SIZE)).isEqualTo(Arrays.copyOf(image.layers.getFirst(), Block.SIZE));
       rest.countDown();
-      assertThat(third.readAllBytes()).hasSize(SIZE / 2);
+      assertThat(third.readAllBytes()).hasSize(SIZE - Block.SIZE);
     }
     coming.end();
     assertThat(coming.open(layer, 0)).isPresent();

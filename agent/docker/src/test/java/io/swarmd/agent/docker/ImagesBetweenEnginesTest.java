@@ -224,6 +224,25 @@ class ImagesBetweenEnginesTest {
     Task.Builder task = run("b", "chained:1");
     assertThat(read.get()).hasSize((int) layer.size());
     nodes.nodes.get("b").await(task, TaskState.RUNNING);
+
+    ReadImageRequest.Builder base = nodes.reads.getFirst().toBuilder().setOffset(0)
+        .setDigest(new Manifest(image.getMediaType(), image.getManifest().toStringUtf8()).blobs().get(1).digest());
+    checkCompressedAnswers("a", base.build());
+    checkCompressedAnswers("b", base.setPermit(permit.getPermit()).build());
+  }
+
+  private void checkCompressedAnswers(String node, ReadImageRequest request) {
+    assertThat(read(node, request.toBuilder()).length)
+        .isLessThan(read(node, request.toBuilder().clearCompressedFrom()).length * 2 / 3);
+    ReadImageRequest.Builder later = request.toBuilder().setCompressedFrom(1 << 20).setOffset(1 << 20);
+    byte[] whole = read(node, later);
+    assertThat(read(node, later.setOffset(later.getOffset() + 1000))).as("after a connection broke")
+        .isEqualTo(Arrays.copyOfRange(whole, 1000, whole.length));
+    assertThatThrownBy(() -> read(node, later.setCompressedFrom(1))).hasMessageEndingWith("cannot be compressed from byte 1");
+  }
+
+  private byte[] read(String node, ReadImageRequest.Builder request) {
+    return nodes.ask(node, ImageCall.newBuilder().setRead(request).build());
   }
 
   /** Neither Engine knows the base by the digest of its layer, as after a pull from a registry. */

@@ -15,9 +15,10 @@ import java.util.zip.ZipFile;
 /** Extracts the native code from a program's libraries, so that the program need not do so at each start. */
 final class NativeCode {
 
-  /** The paths that RocksDB, JNA and Conscrypt use. */
-  private static final Map<String, Pattern> OF_MACHINES = Map.of("amd64", Pattern.compile(".*linux(64|-x86[-_]64)[./].*so"),
-      "aarch64", Pattern.compile(".*linux-aarch_?64[./].*so"));
+  /** The paths that RocksDB, JNA, Conscrypt and zstd-jni use. */
+  private static final Map<String, Pattern> OF_MACHINES = Map.of(
+      "amd64", Pattern.compile(".*linux(64|-x86[-_]64|/amd64)[./].*so"),
+      "aarch64", Pattern.compile(".*linux[-/]aarch_?64[./].*so"));
 
   private NativeCode() {}
 

@@ -10,6 +10,7 @@ import io.swarmd.api.v1.NodeImages;
 import io.swarmd.api.v1.ReadImageRequest;
 import io.swarmd.api.v1.StoredImage;
 import io.swarmd.images.Blob;
+import io.swarmd.images.CompressedBlobs;
 import io.swarmd.images.Manifest;
 import io.swarmd.images.ReceivedBlobs;
 import java.io.ByteArrayInputStream;
@@ -49,6 +50,9 @@ final class ImageRequestHandler implements OfferedImages {
           awaitBeginning(call.getRead().getImageDigest());
         }
         try (InputStream blob = open(call.getRead())) {
+          if (call.getRead().hasCompressedFrom()) {
+            blob.skipNBytes(call.getRead().getOffset() - call.getRead().getCompressedFrom());
+          }
           byte[] buffer = new byte[BUFFER];
           for (int taken = blob.read(buffer); taken >= 0; taken = blob.read(buffer)) {
             answer.write(buffer, 0, taken);
@@ -107,6 +111,9 @@ final class ImageRequestHandler implements OfferedImages {
     if (!Blob.isDigest(wanted.getImageDigest()) || wanted.getOffset() < 0) {
       throw new IllegalArgumentException("no image has the digest \"" + wanted.getImageDigest() + "\"");
     }
+    if (wanted.hasCompressedFrom()) {
+      return openCompressed(wanted);
+    }
     var passing = received.image(wanted.getImageDigest());
     if (passing.isPresent()) {
       Optional<InputStream> blob = passing.get().open(wanted.getDigest(), wanted.getOffset());
@@ -114,13 +121,28 @@ final class ImageRequestHandler implements OfferedImages {
         return blob.get();
       }
     }
+    return openSaved(wanted, wanted.getOffset());
+  }
+
+  private InputStream openCompressed(ReadImageRequest wanted) throws IOException {
+    long from = wanted.getCompressedFrom();
+    if (!Blob.isDigest(wanted.getDigest()) || !CompressedBlobs.isStartOfBlock(from) || from > wanted.getOffset()) {
+      throw new IllegalArgumentException("blob \"" + wanted.getDigest() + "\" cannot be compressed from byte " + from);
+    }
+    var passing = received.image(wanted.getImageDigest());
+    Optional<InputStream> kept = passing.isEmpty() ? Optional.empty() : passing.get().openCompressed(wanted.getDigest(), from);
+    return CompressedBlobs.marked(wanted.getDigest(),
+        kept.isPresent() ? kept.get() : CompressedBlobs.compress(openSaved(wanted, from)));
+  }
+
+  private InputStream openSaved(ReadImageRequest wanted, long from) throws IOException {
     String id = require(wanted.getImageDigest());
     if (wanted.getDigest().equals(wanted.getImageDigest())) {
       byte[] manifest = ByteString.copyFromUtf8(images.saved().manifest(id).text()).toByteArray();
-      int offset = (int) Math.min(manifest.length, wanted.getOffset());
+      int offset = (int) Math.min(manifest.length, from);
       return new ByteArrayInputStream(manifest, offset, manifest.length - offset);
     }
-    return images.saved().get(id).open(wanted.getDigest(), wanted.getOffset()).orElseThrow(
+    return images.saved().get(id).open(wanted.getDigest(), from).orElseThrow(
         () -> new IllegalArgumentException("image " + wanted.getImageDigest() + " has no blob " + wanted.getDigest()));
   }
 

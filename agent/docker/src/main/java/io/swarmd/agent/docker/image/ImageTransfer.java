@@ -8,6 +8,7 @@ import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.ImageSource;
 import io.swarmd.api.v1.ReadImageRequest;
 import io.swarmd.images.BlobSources;
+import io.swarmd.images.CompressedBlobs;
 import io.swarmd.images.LoopbackRegistry;
 import io.swarmd.images.Manifest;
 import io.swarmd.images.ReceivedImage;
@@ -158,20 +159,25 @@ public final class ImageTransfer implements BlobSources {
 
     @Override
     public InputStream read(String digest, long offset) throws IOException {
-      return new Counted(exchange.cluster().read(ReadImageRequest.newBuilder().setNodeId(node.getNodeId()).setTaskId(taskId)
-          .setImageDigest(image.getDigest()).setDigest(digest).setOffset(offset).setPermit(node.getPermit()).build()),
-          node.getNodeName());
+      ReadImageRequest.Builder request = ReadImageRequest.newBuilder().setNodeId(node.getNodeId()).setTaskId(taskId)
+          .setImageDigest(image.getDigest()).setDigest(digest).setOffset(offset).setPermit(node.getPermit());
+      if (CompressedBlobs.isAvailable()) {
+        request.setCompressedFrom(offset);
+      }
+      return new Cancellable(exchange.cluster().read(request.build()));
+    }
+
+    @Override
+    public void delivered(int bytes) {
+      progress.add(bytes, node.getNodeName());
     }
   }
 
-  /** Counts what comes from other nodes, and ends when the task is no longer wanted. */
-  private final class Counted extends FilterInputStream {
+  /** Ends when the task is no longer wanted. */
+  private final class Cancellable extends FilterInputStream {
 
-    private final String from;
-
-    Counted(InputStream input, String from) {
+    Cancellable(InputStream input) {
       super(input);
-      this.from = from;
     }
 
     @Override
@@ -180,7 +186,6 @@ public final class ImageTransfer implements BlobSources {
       if (cancelled) {
         throw new IOException("no task needs the image any more");
       }
-      progress.add(Math.max(0, taken), from);
       return taken;
     }
   }

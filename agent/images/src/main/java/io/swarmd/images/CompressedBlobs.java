@@ -1,0 +1,144 @@
+package io.swarmd.images;
+
+import com.github.luben.zstd.util.Native;
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.io.SequenceInputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HexFormat;
+import org.slf4j.LoggerFactory;
+
+/** Converts between a blob and the compressed blocks in which nodes send and keep it (dispatch sheet, 13.7). */
+public final class CompressedBlobs {
+
+  static final int MARKER_BYTES = 32;
+
+  private CompressedBlobs() {}
+
+  /** Loads the native code at the first transfer, so that an idle node has none of it in memory. */
+  private static final class Library {
+
+    static final boolean IS_LOADED = load();
+
+    private static boolean load() {
+      try {
+        Native.load();
+        return true;
+      } catch (LinkageError failure) {
+        LoggerFactory.getLogger(CompressedBlobs.class)
+            .warn("this node transfers images uncompressed, as zstd cannot be loaded: {}", failure.getMessage());
+        return false;
+      }
+    }
+  }
+
+  /** Whether zstd runs on this machine. */
+  public static boolean isAvailable() {
+    return Library.IS_LOADED;
+  }
+
+  public static boolean isStartOfBlock(long offset) {
+    return offset >= 0 && offset % Block.SIZE == 0;
+  }
+
+  /** Older nodes send plain bytes whatever they are asked for. No blob contains its own digest, so that marks blocks. */
+  public static InputStream marked(String digest, InputStream blocks) {
+    return new SequenceInputStream(new ByteArrayInputStream(marker(digest)), blocks);
+  }
+
+  /** Returns whether blocks follow. If not, the answer is left as it was. */
+  static boolean skipMarker(String digest, PushbackInputStream answer) throws IOException {
+    byte[] first = answer.readNBytes(MARKER_BYTES);
+    boolean isMarked = Arrays.equals(first, marker(digest));
+    if (!isMarked) {
+      answer.unread(first);
+    }
+    return isMarked;
+  }
+
+  private static byte[] marker(String digest) {
+    return HexFormat.of().parseHex(Blob.hex(digest));
+  }
+
+  /** Compresses while the result is read. Closing the result closes the given stream. */
+  public static InputStream compress(InputStream plain) {
+    return new Converted(plain) {
+      @Override
+      ByteBuffer next(Block block) throws IOException {
+        return block.readPlain(plain, Block.SIZE) == 0 ? ByteBuffer.allocate(0) : block.encoded();
+      }
+    };
+  }
+
+  /**
+   * Decompresses a blob from an offset on.
+   *
+   * @param blocks all blocks of the blob; they are not read before the result is
+   */
+  static InputStream decompress(InputStream blocks, long size, long offset) {
+    return new Converted(blocks) {
+      private long position = offset;
+
+      @Override
+      ByteBuffer next(Block block) throws IOException {
+        if (position >= size) {
+          return ByteBuffer.allocate(0);
+        }
+        if (position == offset) {
+          Block.skip(blocks, offset / Block.SIZE);
+        }
+        int within = (int) (position % Block.SIZE);
+        int length = (int) Math.min(Block.SIZE, size - position + within);
+        if (!block.readEncoded(blocks, length)) {
+          throw new EOFException("a blob ended after " + position + " of " + size + " bytes");
+        }
+        position += length - within;
+        return block.plain().position(within);
+      }
+    };
+  }
+
+  private abstract static class Converted extends InputStream {
+
+    private final InputStream input;
+    private final Block current = new Block();
+    private ByteBuffer unread = ByteBuffer.allocate(0);
+
+    Converted(InputStream input) {
+      this.input = input;
+    }
+
+    /** Converts the next block; empty at the end. */
+    abstract ByteBuffer next(Block block) throws IOException;
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+      if (length == 0) {
+        return 0;
+      }
+      if (!unread.hasRemaining()) {
+        // With a fast reader this thread never blocks, and would keep its carrier from the other virtual threads.
+        Thread.yield();
+        unread = next(current);
+      }
+      int taken = Math.min(length, unread.remaining());
+      unread.get(target, offset, taken);
+      return taken == 0 ? -1 : taken;
+    }
+
+    @Override
+    public void close() throws IOException {
+      input.close();
+    }
+  }
+}
