@@ -18,7 +18,7 @@ final class ContainerSwarm implements Measured {
 
   private static final String IMAGE = "sleeper:1";
   private static final Duration LOOK = Duration.ofMillis(100);
-  private static final Duration LIMIT = Duration.ofSeconds(120);
+  private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private final EngineMachine manager;
   private final EngineMachine worker;
