@@ -182,6 +182,10 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
       throw Refusal.failedPrecondition("node " + NodeName.of(node) + " is not one of team " + Targets.team(volume, view));
     }
     if (home.filter(its -> its.nodeId().equals(node.getId())).isEmpty()) {
+      if (NodeFitness.paused(node) || NodeFitness.drained(node)) {
+        throw Refusal.failedPrecondition("node " + NodeName.of(node) + " is " + (NodeFitness.paused(node) ? "paused" : "drained")
+            + ", so the tasks of volume " + volume + " could not start there: activate it, or choose another node with --node");
+      }
       new VolumeUses(visible).constraintAgainst(volume, node).ifPresent(why -> {
         throw Refusal.failedPrecondition(why + ": change the constraint first, or choose another node with --node");
       });

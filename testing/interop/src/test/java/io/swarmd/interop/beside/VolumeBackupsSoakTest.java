@@ -247,7 +247,8 @@ class VolumeBackupsSoakTest {
     engines = new Engines(_ -> List.of("dockerd"));
     machines = MachineSwarm.start(3, 4, engines);
     // Otherwise the home may lead, and hand the lead to the node with the folder, which is then killed.
-    swarmctl("node", "pause", machines.leader().machine().name()).orFail();
+    String first = machines.leader().machine().name();
+    swarmctl("node", "pause", first).orFail();
     deploy(NEVER, "stop").orFail();
     awaitRowsAbove(0);
     Swarmd keeper = machines.nodes().reversed().stream()
@@ -274,6 +275,8 @@ class VolumeBackupsSoakTest {
     machines.awaitReady();
     report(swarmctl("volume", "backup", "shop_db").orFail());
     onKeeper.apply(password + " restic -q --no-cache -r disk check --no-lock --read-data").orFail();
+    assertThat(swarmctl("volume", "restore", "-f", "shop_db", "--node", first).text()).contains(first + " is paused");
+    swarmctl("node", "activate", first).orFail();
     restoreOutlivesTheHome(rows);
   }
 
