@@ -164,7 +164,7 @@ public final class ControlService extends ControlGrpc.ControlImplBase {
       ExternalAuthorities externals, Function<Service, CompletableFuture<List<String>>> clusterAdvice,
       Function<String, CompletableFuture<Boolean>> secretDrivers) {
     this.secretDrivers = secretDrivers;
-    this.warnings = new ServiceWarnings(clusterAdvice);
+    this.warnings = new ServiceWarnings(clusterAdvice, workers);
     this.calls = new Calls(environment, store, managers, workers);
     this.nodes = new Nodes(managers);
     this.nodeRemoval = new NodeRemoval(environment, managers);

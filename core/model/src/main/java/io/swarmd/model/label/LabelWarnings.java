@@ -22,6 +22,21 @@ public final class LabelWarnings {
 
   private LabelWarnings() {}
 
+  /** A quick check: if it is false, the service gets no warning. */
+  public static boolean concerns(ServiceSpec spec) {
+    ContainerSpec container = spec.getTask().getContainer();
+    return concerns(spec.getAnnotations().getLabelsMap()) || concerns(container.getLabelsMap())
+        || container.getMountsList().stream().anyMatch(mount -> concerns(mount.getVolumeOptions().getLabelsMap()));
+  }
+
+  private static boolean concerns(Map<String, String> labels) {
+    return !labels.isEmpty() && labels.keySet().stream().anyMatch(LabelWarnings::mayBeOurs);
+  }
+
+  private static boolean mayBeOurs(String name) {
+    return name.regionMatches(true, 0, "swarm", 0, "swarm".length());
+  }
+
   /** Checks the labels of a service, of its containers and of the volumes that it mounts. */
   public static List<String> of(ServiceSpec spec) {
     ContainerSpec container = spec.getTask().getContainer();
@@ -39,7 +54,7 @@ public final class LabelWarnings {
 
   /** Other programs have labels that begin with {@code swarm.}, so the rest must be exactly one of ours. */
   private static boolean hasMistypedPrefix(String name) {
-    if (!name.regionMatches(true, 0, "swarm", 0, "swarm".length())) {
+    if (!mayBeOurs(name)) {
       return false;
     }
     String meant = withPrefix(name);

@@ -90,10 +90,10 @@ public final class Calls {
     answer(observer, () -> committed(immediate(prepare.get())));
   }
 
-  /** Like {@link #writeWithSnapshot}. After the commit, a worker runs {@code finish}, which adds to the response. */
+  /** Like {@link #writeWithSnapshot}. {@code finish} adds to the response, on the thread that commits: it must be quick. */
   public <R> void writeThen(StreamObserver<R> observer, Supplier<Function<StoreView, Function<Transaction, R>>> prepare,
       Function<R, CompletableFuture<R>> finish) {
-    answer(observer, () -> committed(immediate(prepare.get())).thenComposeAsync(finish, workers));
+    answer(observer, () -> committed(immediate(prepare.get())).thenCompose(finish));
   }
 
   /** The transaction without the caller's limits, for rules that concern all teams. Their errors must not name what is hidden. */

@@ -17,7 +17,7 @@ class ServiceWarningsTest {
     Service.Builder service = Service.newBuilder();
     service.getSpecBuilder().getAnnotationsBuilder().putLabels("swarmd.stiky", "true");
     service.getSpecBuilder().getTaskBuilder().getPlacementBuilder().addAllConstraints(List.of(constraints));
-    return new ServiceWarnings(_ -> advice).of(service.build(), checkCluster).join().getWarningsList();
+    return new ServiceWarnings(_ -> advice, Runnable::run).of(service.build(), checkCluster).join().getWarningsList();
   }
 
   @Test
@@ -25,6 +25,22 @@ class ServiceWarningsTest {
     assertThat(warnings(true, "node.role==worker")).containsExactly(TYPO, "no suitable node");
     assertThat(warnings(false, "node.role==worker")).containsExactly(TYPO);
     assertThat(warnings(true)).containsExactly(TYPO);
+  }
+
+  @Test
+  void onlyAServiceThatMayGetAWarningWakesAWorker() {
+    ServiceWarnings withoutWorkers = new ServiceWarnings(_ -> advice, _ -> { });
+    Service.Builder plain = Service.newBuilder();
+    plain.getSpecBuilder().getAnnotationsBuilder().putLabels("tier", "web");
+    Service.Builder container = plain.clone();
+    container.getSpecBuilder().getTaskBuilder().getContainerBuilder().putLabels("Swarm_sticky", "true");
+    Service.Builder volume = plain.clone();
+    volume.getSpecBuilder().getTaskBuilder().getContainerBuilder().addMountsBuilder().getVolumeOptionsBuilder()
+        .putLabels("swarmd.bakup", "@daily");
+
+    assertThat(withoutWorkers.of(plain.build(), true)).isCompleted();
+    assertThat(withoutWorkers.of(container.build(), true)).isNotDone();
+    assertThat(withoutWorkers.of(volume.build(), true)).isNotDone();
   }
 
   @Test
