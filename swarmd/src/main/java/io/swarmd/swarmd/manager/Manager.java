@@ -369,7 +369,7 @@ public final class Manager implements AutoCloseable {
     /** @param lasting environment for parts that live as long as the manager */
     ConnectionParts(Environment environment, Environment lasting, Store store, ManagerGroup group, Path controlSocket) {
       this.environment = environment;
-      this.leader = ControlSocket.channel(controlSocket).build();
+      this.leader = ControlSocket.ownChannel(controlSocket).build();
       this.connections = new TaskConnectionsService(lasting, store, group, nodeCalls::get, leader, ConnectionLimits.standard());
       this.rpc = connections.rpc();
       this.images = new ImagesService(store, rpc);

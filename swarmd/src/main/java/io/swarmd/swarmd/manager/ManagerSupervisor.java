@@ -137,7 +137,7 @@ public final class ManagerSupervisor implements AutoCloseable {
     boolean endsNode = vital;
     try {
       RunningManager manager = launch.launch(cause -> loop.execute(() -> logFailed(number, cause)));
-      running = Optional.of(new Running(manager, ControlSocket.channel(manager.controlSocket()).build()));
+      running = Optional.of(new Running(manager, ControlSocket.ownChannel(manager.controlSocket()).build()));
       manager.joined().whenComplete((done, failure) -> loop.execute(() -> joined(number, endsNode, failure)));
     } catch (RuntimeException failure) {
       if (endsNode) {

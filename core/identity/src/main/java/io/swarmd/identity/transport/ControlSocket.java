@@ -132,6 +132,11 @@ public final class ControlSocket implements AutoCloseable {
     }
   }
 
+  /** A channel to a control socket of this process. It needs no TLS, which proves nothing there and costs each call time. */
+  public static NettyChannelBuilder ownChannel(Path path) {
+    return channel(path).usePlaintext();
+  }
+
   /** A channel to a control socket on this machine: trusts any server and has no certificate. */
   public static NettyChannelBuilder channel(Path path) {
     return NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(path))
