@@ -41,7 +41,7 @@ public final class AccessCommands {
   private AccessCommands() {}
 
   public static Group group() {
-    return Group.of("access", "Who may do what, and which team owns which stacks",
+    return Group.of("access", "Who may do what, and which team owns which stacks", () -> List.of(
         Command.of("apply", "Replace the policy by that of a file; - is standard input", "<file>",
             ArgumentRule.one("file missing", "apply command takes exactly 1 argument"), List.of(), AccessCommands::apply),
         Command.of("show", "Print the policy as a file for apply", "", ArgumentRule.none("show command takes no arguments"),
@@ -52,7 +52,7 @@ public final class AccessCommands {
         Command.of("whoami", "Show your name, roles and teams", "", ArgumentRule.none("whoami command takes no arguments"),
             List.of(), AccessCommands::whoami),
         Command.of("off", "Remove the policy", "", ArgumentRule.none("off command takes no arguments"), List.of(FORCE),
-            AccessCommands::off));
+            AccessCommands::off)));
   }
 
   private static void apply(Invocation in) {

@@ -67,8 +67,8 @@ public final class BackupCommands {
   private BackupCommands() {}
 
   public static Group group() {
-    return Group.of("backup", "Backups, and the places that they go to",
-        Group.of("target", "The places that backups go to",
+    return Group.of("backup", "Backups, and the places that they go to", () -> List.of(
+        Group.of("target", "The places that backups go to", () -> List.of(
             Command.of("add", "Add a target, and create its restic repository if there is none", "<name> <repository>", words -> {
               if (words.size() != 2) {
                 throw new UsageException(
@@ -78,7 +78,7 @@ public final class BackupCommands {
             Command.of("ls", "List targets", "", ArgumentRule.none("ls command takes no arguments"), TARGETS.flags(),
                 in -> TARGETS.show(in, () -> targets(in))),
             Command.of("remove", "Forget targets; their backups stay", "<name>...", ArgumentRule.some("target name missing"),
-                List.of(FORCE), in -> in.forEachArgument(name -> remove(in, name))).alias("rm")));
+                List.of(FORCE), in -> in.forEachArgument(name -> remove(in, name))).alias("rm")))));
   }
 
   private static List<ListedTarget> targets(Invocation in) {

@@ -55,7 +55,7 @@ public final class ClusterCommands {
   private ClusterCommands() {}
 
   public static Group group() {
-    return Group.of("cluster", "Cluster management",
+    return Group.of("cluster", "Cluster management", () -> List.of(
         Command.of("ls", "List clusters", "", ArgumentRule.none("ls command takes no arguments"), CLUSTERS.flags(),
             in -> CLUSTERS.show(in, () ->
                 in.control().listClusters(ListClustersRequest.getDefaultInstance()).getClustersList())),
@@ -66,7 +66,7 @@ public final class ClusterCommands {
         SwarmBackupCommands.list(),
         SwarmBackupCommands.keys(),
         JoinToken.command(),
-        UnlockKey.command());
+        UnlockKey.command()));
   }
 
   private static void inspect(Invocation in, String typed) {

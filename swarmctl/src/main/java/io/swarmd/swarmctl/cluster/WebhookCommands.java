@@ -39,7 +39,7 @@ public final class WebhookCommands {
   private WebhookCommands() {}
 
   public static Group group() {
-    return Group.of("webhook", "A message when something needs a look",
+    return Group.of("webhook", "A message when something needs a look", () -> List.of(
         Command.of("set", "Send problems to a URL, which is read from standard input", "",
             ArgumentRule.none("the URL is a secret: give it on standard input, or by " + URL.name()), List.of(URL, NAME, CA),
             WebhookCommands::set),
@@ -48,7 +48,7 @@ public final class WebhookCommands {
         Command.of("test", "Send a test message", "", ArgumentRule.none("test command takes no arguments"), List.of(),
             WebhookCommands::test),
         Command.of("remove", "Send no more messages", "", ArgumentRule.none("remove command takes no arguments"), List.of(),
-            in -> store(in, WebhookSettings.getDefaultInstance())).alias("rm"));
+            in -> store(in, WebhookSettings.getDefaultInstance())).alias("rm")));
   }
 
   private static void set(Invocation in) {

@@ -53,8 +53,8 @@ public final class CompletionCommands {
   private CompletionCommands() {}
 
   public static Group group() {
-    return Group.of("completion", "Completion of commands, flags and names in your shell",
-        script("bash"), script("fish"), script("powershell"), script("zsh"));
+    return Group.of("completion", "Completion of commands, flags and names in your shell", () -> List.of(
+        script("bash"), script("fish"), script("powershell"), script("zsh")));
   }
 
   private static Command script(String shell) {

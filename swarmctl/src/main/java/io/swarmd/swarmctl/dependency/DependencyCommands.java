@@ -94,7 +94,7 @@ public final class DependencyCommands<T extends Message> {
     List<Flag> creation = new ArrayList<>(List.of(Payload.FILE));
     creation.addAll(kind.creationFlags());
     creation.add(NewLabels.FLAG);
-    return Group.of(name, summary,
+    return Group.of(name, summary, () -> List.of(
         Command.of("create", "Create a " + name, "<" + name + " name>", ArgumentRule.one(create, create), creation,
             this::create),
         Command.of("inspect", "Inspect " + name + "s", "<" + name + " ID or name>...",
@@ -107,7 +107,7 @@ public final class DependencyCommands<T extends Message> {
             Stream.concat(kind.updateFlags().stream(), LabelChanges.FLAGS.stream()).toList(), this::update),
         Command.of("remove", "Remove " + name + "s", "<" + name + " ID or name>...",
             ArgumentRule.some("remove command takes a single " + name + " ID or name"), List.of(), this::remove)
-            .alias("rm"));
+            .alias("rm")));
   }
 
   private Target target() {

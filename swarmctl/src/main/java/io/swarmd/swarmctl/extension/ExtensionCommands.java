@@ -26,13 +26,13 @@ public final class ExtensionCommands {
 
   public static Group group() {
     String name = "create command takes a unique name for the kind of resources";
-    return Group.of("extension", "Management of extensions, which are kinds of resources",
+    return Group.of("extension", "Management of extensions, which are kinds of resources", () -> List.of(
         Command.of("create", "Register a kind of resources", "<name>", ArgumentRule.one(name, name),
             List.of(DESCRIPTION, NewLabels.FLAG), ExtensionCommands::create),
         Command.of("inspect", "Inspect extensions", "<extension ID>...", ArgumentRule.some("extension ID missing"),
             List.of(Output.FORMAT), in -> Output.each(in, id -> inspect(in, id))),
         Command.of("remove", "Remove extensions", "<extension ID>...", ArgumentRule.some("extension ID missing"),
-            List.of(), ExtensionCommands::remove).alias("rm"));
+            List.of(), ExtensionCommands::remove).alias("rm")));
   }
 
   private static void create(Invocation in) {

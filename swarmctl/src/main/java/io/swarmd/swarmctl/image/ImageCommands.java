@@ -53,14 +53,14 @@ public final class ImageCommands {
   private ImageCommands() {}
 
   public static Group group() {
-    return Group.of("image", "Images on all nodes",
+    return Group.of("image", "Images on all nodes", () -> List.of(
         Command.of("ls", "List the images that each node has", "", ArgumentRule.none("ls command takes no arguments"),
             IMAGES.flags(NODE), ImageCommands::list),
         Command.of("prune", "Remove images from all nodes that no service needs, neither as it is nor after a rollback", "",
             ArgumentRule.none("prune command takes no arguments"), List.of(FORCE, DRY_RUN), ImageCommands::prune),
         Command.of("pruned", "List the images that went by themselves from nodes with nearly full disks", "",
             ArgumentRule.none("pruned command takes no arguments"), PRUNED.flags(),
-            in -> PRUNED.show(in, () -> in.images().listPruned(ListPrunedRequest.getDefaultInstance()).getImagesList())));
+            in -> PRUNED.show(in, () -> in.images().listPruned(ListPrunedRequest.getDefaultInstance()).getImagesList()))));
   }
 
   private static String name(StoredImage image) {

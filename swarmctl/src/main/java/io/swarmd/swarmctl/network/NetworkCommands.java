@@ -64,7 +64,7 @@ public final class NetworkCommands {
   private NetworkCommands() {}
 
   public static Group group() {
-    return Group.of("network", "Network management",
+    return Group.of("network", "Network management", () -> List.of(
         NetworkCreation.command(),
         Command.of("ls", "List networks", "", ArgumentRule.none("ls command takes no arguments"),
             NETWORKS.flags(FILTERS.flag()), in -> NETWORKS.show(in, () -> find(in))),
@@ -73,7 +73,7 @@ public final class NetworkCommands {
         NetworkCheckCommand.command(),
         Command.of("remove", "Remove networks", "<network ID>...", ArgumentRule.some("network ID missing"), List.of(),
             NetworkCommands::remove).alias("rm"),
-        NetworkPrune.command());
+        NetworkPrune.command()));
   }
 
   private static String name(Network network) {

@@ -64,14 +64,14 @@ public final class NodeCommands {
   private NodeCommands() {}
 
   public static Group group() {
-    return Group.of("node", "Node management",
+    return Group.of("node", "Node management", () -> List.of(
         NodeList.command(), TopCommands.ofNodes(NodeList.FILTERS.flag(), NodeList::find),
         Command.of("inspect", "Inspect nodes", "<node ID>...", ArgumentRule.some("node ID missing"),
             List.of(ALL, Output.FORMAT), in -> Output.each(in, typed -> inspect(in, typed))),
         TaskHistory.command("node", "node ID", NodeCommands::addTasks), NodeChanges.update(), NodeChanges.activate(),
         NodeChanges.pause(), NodeChanges.drain(), NodeChanges.promote(), NodeChanges.demote(),
         Command.of("remove", "Remove nodes", "<node ID>...", ArgumentRule.some("missing node ID"), List.of(FORCE),
-            NodeCommands::remove).alias("rm"));
+            NodeCommands::remove).alias("rm")));
   }
 
   private static Set<String> addTasks(ListTasksRequest.Filters.Builder filters, Invocation in) {

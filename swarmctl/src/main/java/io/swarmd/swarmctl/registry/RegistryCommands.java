@@ -47,13 +47,13 @@ public final class RegistryCommands {
   private RegistryCommands() {}
 
   public static Group group() {
-    return Group.of("registry", "Logins for image registries that all nodes use",
+    return Group.of("registry", "Logins for image registries that all nodes use", () -> List.of(
         Command.of("login", "Save a login; tasks that start later use it, and none restarts", "[registry]",
             ArgumentRule.most(1, "login command takes at most 1 argument"), List.of(USER, PASSWORD), RegistryCommands::login),
         Command.of("ls", "List the registries that have a login", "", ArgumentRule.none("ls command takes no arguments"),
             LOGINS.flags(), in -> LOGINS.show(in, () -> logins(in))),
         Command.of("logout", "Remove a login", "[registry]", ArgumentRule.most(1, "logout command takes at most 1 argument"),
-            List.of(), RegistryCommands::logout));
+            List.of(), RegistryCommands::logout)));
   }
 
   private static String registry(Secret login) {

@@ -49,7 +49,7 @@ public final class RouteCommands {
   private RouteCommands() {}
 
   public static Group group() {
-    return Group.of("route", "Host names that lead to services",
+    return Group.of("route", "Host names that lead to services", () -> List.of(
         Command.of("ls", "List routes, and say why one does not work", "", ArgumentRule.none("ls command takes no arguments"),
             ROUTES.flags(), in -> ROUTES.show(in, () -> list(in).getRoutesList(), routes -> explain(in, routes))),
         Command.of("retry", "Order the certificates of hosts now, without waiting for the next try", "<host>...",
@@ -57,7 +57,7 @@ public final class RouteCommands {
         Command.of("ca", "Print the certificate of the CA that signs local names", "",
             ArgumentRule.none("ca command takes no arguments"), List.of(), RouteCommands::printAuthority),
         Command.of("settings", "Show the settings of routes, which 'cluster update' changes", "",
-            ArgumentRule.none("settings command takes no arguments"), List.of(), RouteCommands::printSettings));
+            ArgumentRule.none("settings command takes no arguments"), List.of(), RouteCommands::printSettings)));
   }
 
   private static ListRoutesResponse list(Invocation in) {

@@ -67,7 +67,7 @@ public final class ServiceCommands {
   private ServiceCommands() {}
 
   public static Group group() {
-    return Group.of("service", "Service management", ServiceList.command(),
+    return Group.of("service", "Service management", () -> List.of(ServiceList.command(),
         TaskHistory.command("service", "service ID", ServiceCommands::addTasks), ServiceList.status(),
         TopCommands.ofServices(ServiceList.FILTERS.flag(), ServiceList::find),
         Command.of("inspect", "Inspect services", "<service ID>...", ArgumentRule.some("service ID missing"),
@@ -78,7 +78,7 @@ public final class ServiceCommands {
         StickySlots.home(),
         Command.of("remove", "Remove services", "<service ID>...", ArgumentRule.some("service ID missing"), List.of(),
             in -> in.forEachArgument(typed -> remove(in, typed))).alias("rm"),
-        LogCommands.ofServices()).alias("svc");
+        LogCommands.ofServices())).alias("svc");
   }
 
   private static Set<String> addTasks(ListTasksRequest.Filters.Builder filters, Invocation in) {

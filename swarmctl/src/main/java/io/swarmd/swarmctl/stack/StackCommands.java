@@ -79,7 +79,7 @@ public final class StackCommands {
   private StackCommands() {}
 
   public static Group group() {
-    return Group.of("stack", "Stack management",
+    return Group.of("stack", "Stack management", () -> List.of(
         Command.of("ls", "List stacks", "", ArgumentRule.none("ls command takes no arguments"), STACKS.flags(),
             in -> STACKS.show(in, () -> stacks(in))).alias("list"),
         LogCommands.ofStacks(StackCommands::present),
@@ -97,7 +97,7 @@ public final class StackCommands {
         Command.of("config", "Print Compose files as one, in their long form", "",
             ArgumentRule.none("config command takes no arguments"), List.of(FILES, PROFILES, ENV_FILES),
             in -> ComposeFiles.print(in)),
-        StackRemoval.command());
+        StackRemoval.command()));
   }
 
   /** The flags that say which Compose files to read. */

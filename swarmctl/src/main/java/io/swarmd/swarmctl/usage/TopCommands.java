@@ -158,7 +158,7 @@ public final class TopCommands {
 
   /** With an argument the rows are tasks, which have other filters and fields: the help names both. */
   private static List<Flag> flags(Listing<?> all, Flag filter, Listing<?> tasks) {
-    return all.flags(filter).stream().map(flag -> flag.equals(filter) ? ofTasks(flag, taskFilters().keys())
+    return all.flags(filter).stream().map(flag -> flag.name().equals(filter.name()) ? ofTasks(flag, taskFilters().keys())
         : flag.name().equals(Output.FORMAT.name()) ? ofTasks(flag, tasks.fields()) : flag).toList();
   }
 

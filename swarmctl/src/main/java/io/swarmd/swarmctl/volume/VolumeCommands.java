@@ -69,7 +69,7 @@ public final class VolumeCommands {
   private VolumeCommands() {}
 
   public static Group group() {
-    return Group.of("volume", "Management of cluster volumes, which move with the tasks, and of local volumes",
+    return Group.of("volume", "Management of cluster volumes, which move with the tasks, and of local volumes", () -> List.of(
         VolumeCreation.command(),
         Command.of("ls", "List volumes", "", ArgumentRule.none("ls command takes no arguments"),
             VOLUMES.flags(FILTERS.flag(), HomeCommands.LOCAL), VolumeCommands::list),
@@ -82,7 +82,7 @@ public final class VolumeCommands {
             ArgumentRule.some("volume ID or name missing"), List.of(FORCE, HomeCommands.YES, HomeCommands.NODE),
             VolumeCommands::remove).alias("rm"),
         HomeCommands.home(), HomeCommands.forget(), VolumeBackupCommands.backup(), VolumeBackupCommands.backups(),
-        VolumeBackupCommands.restore());
+        VolumeBackupCommands.restore()));
   }
 
   /** Scripts pass the output of -q to rm, so local volumes are only in tables unless they are asked for. */
