@@ -8,6 +8,7 @@ import io.swarmd.testtools.Ports;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,9 +53,13 @@ final class Daemon implements AutoCloseable {
   }
 
   Daemon start(Launch launch, String... more) throws IOException {
-    process = launch.begin(Stream.concat(Stream.of("--state-dir", state().toString(), "--listen-control-api",
-        socket().toString(), "--listen-remote-api", address(), "--hostname", name, "--executor", "hollow"),
-        Stream.of(more)).toList());
+    List<String> flags = new ArrayList<>(List.of("--state-dir", state().toString(), "--listen-control-api",
+        socket().toString(), "--listen-remote-api", address(), "--hostname", name));
+    flags.addAll(List.of(more));
+    if (!flags.contains("--executor")) {
+      flags.addAll(0, List.of("--executor", "hollow"));
+    }
+    process = launch.begin(flags);
     channel = ControlSocket.channel(socket()).build();
     return this;
   }

@@ -18,7 +18,7 @@ record DockerSocket(Path path) {
 
   /** The complete response, with its headers. Waits until the socket exists. */
   String answer(String request, String body) throws IOException {
-    try (SocketChannel client = Awaitility.await().atMost(PATIENCE).ignoreExceptions()
+    try (SocketChannel client = Awaitility.await().pollDelay(Duration.ZERO).atMost(PATIENCE).ignoreExceptions()
         .until(() -> SocketChannel.open(UnixDomainSocketAddress.of(path)), Objects::nonNull)) {
       String whole = request + " HTTP/1.0\r\nContent-Type: application/json\r\nContent-Length: " + body.length()
           + "\r\n\r\n" + body;

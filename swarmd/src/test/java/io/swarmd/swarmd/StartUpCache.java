@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Creates the start-up cache of {@code bin/swarmd} by training: a manager creates a cluster, handles much work, adds another
- * manager and holds elections with it. Code that is busy then is optimized early from the first start on. Not a test: the build's
- * package phase runs it once the jar exists.
+ * Creates the start-up cache of {@code bin/swarmd} by training: a manager creates a cluster, runs containers, handles much work,
+ * adds another manager and holds elections with it. Code that is busy then is optimized early from the first start on. Not a
+ * test: the build's package phase runs it once the jar exists.
  */
 @Tag("start-up-cache")
 class StartUpCache {
@@ -37,8 +37,11 @@ class StartUpCache {
     assumeTrue(built != null, "the package step of the build makes the start-up cache");
     Path jar = Path.of(built);
     try (Daemon founder = new Daemon(base, "m1"); Daemon joining = new Daemon(base, "m2");
-        LocalSwarm workers = new LocalSwarm(base)) {
-      founder.start(flags -> PROGRAM.rehearse(jar, Main.class.getName(), flags));
+        LocalSwarm workers = new LocalSwarm(base); SampleEngine engine = new SampleEngine()) {
+      DockerSocket docker = new DockerSocket(base.resolve("docker.sock"));
+      founder.start(flags -> PROGRAM.rehearse(jar, Main.class.getName(), flags), "--executor", "docker",
+          "--engine-addr", engine.address(), "--listen-engine-api", "unix://" + docker.path());
+      assertThat(docker.initSwarm(founder.address())).contains("200 OK");
       await().atMost(PATIENCE).until(() -> managers(founder) == 1);
       JoinTokens tokens = founder.control().listClusters(ListClustersRequest.getDefaultInstance()).getClusters(0)
           .getRootCa().getJoinTokens();
@@ -46,6 +49,8 @@ class StartUpCache {
         workers.start("w" + number, "--join-addr", founder.address(), "--join-token", tokens.getWorker());
       }
       SampleWork work = new SampleWork(founder);
+      work.dockerCommands(docker, 150);
+      work.joins(10, tokens.getWorker(), base);
       work.services(2000, 1);
       work.services(4000, 16);
       work.tasks(1000);
