@@ -8,15 +8,13 @@ import java.util.jar.Attributes.Name;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
  * Copies the libraries that programs name, without native code for other platforms. What is for this one lies beside them, so
- * that it need not be unpacked at each start. Nothing is compressed: packages are, as a whole, and get smaller by it. To be run
- * as {@code java Libraries.java PROGRAM.jar... TO}.
+ * that it need not be unpacked at each start. To be run as {@code java Libraries.java PROGRAM.jar... TO}.
  */
 final class Libraries {
 
@@ -52,7 +50,6 @@ final class Libraries {
         }
       }
       try (ZipOutputStream fresh = new ZipOutputStream(Files.newOutputStream(to))) {
-        fresh.setLevel(Deflater.NO_COMPRESSION);
         jar.stream().filter(entry -> !isNative(entry)).forEach(entry -> add(jar, entry, fresh));
       }
     }

@@ -21,7 +21,6 @@ import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
@@ -76,7 +75,6 @@ final class CacheableJars {
     ClassFile classes = ClassFile.of(StackMapsOption.GENERATE_STACK_MAPS, ClassHierarchyResolverOption.of(
         ClassHierarchyResolver.ofResourceParsing(name -> open(from, name)).orElse(ClassHierarchyResolver.defaultResolver())));
     try (ZipOutputStream to = new ZipOutputStream(Files.newOutputStream(fresh))) {
-      to.setLevel(Deflater.NO_COMPRESSION); // packages are compressed as a whole
       for (ZipEntry entry : from.stream().filter(each -> !isSignature(each)).toList()) {
         to.putNextEntry(new ZipEntry(entry.getName()));
         byte[] content = from.getInputStream(entry).readAllBytes();
