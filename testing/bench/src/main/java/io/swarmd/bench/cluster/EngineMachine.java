@@ -78,7 +78,7 @@ public final class EngineMachine implements AutoCloseable {
   }
 
   private String swarmSocket() {
-    return withSwarmd ? "swarmd.sock" : "engine.sock";
+    return withSwarmd ? "api.sock" : "engine.sock";
   }
 
   private List<String> docker(String socket, String... arguments) {
