@@ -122,12 +122,13 @@ class EngineRestartsTest {
   void tasksHaveTheirNetworksAgainAfterTheEndOfTheirEngineAndAfterAReboot() {
     Swarmd node = machines.nodes().getLast();
     assertThat(node.machine().name()).isEqualTo(SharedShop.ENDS_CONTAINERS);
-    Task before = keeperOn(node);
     engines.of(node).stop();
+    // An Engine that is stopping still starts the successor of a task, which then ends with it.
+    Set<String> before = runningTasks();
     engines.of(node).start();
     awaitAnotherThan(before, node);
 
-    Task then = keeperOn(node);
+    Set<String> then = runningTasks();
     MachineSwarm.cutPower(node);
     machines.restorePower(node);
     machines.awaitReady();
@@ -158,9 +159,9 @@ class EngineRestartsTest {
             .noneMatch(line -> line.matches("\\d+: sw[0-9a-f]{12}.*")));
   }
 
-  private void awaitAnotherThan(Task task, Swarmd node) {
+  private void awaitAnotherThan(Set<String> tasks, Swarmd node) {
     await("another task").atMost(Swarm.PATIENCE).ignoreExceptions()
-        .until(() -> !keeperOn(node).getId().equals(task.getId()));
+        .until(() -> !tasks.contains(keeperOn(node).getId()));
     try (StoreConnection inside = inside(node); StoreConnection outside = outside(node)) {
       assertThat(inside.ask("put pears 3")).isEqualTo("3");
       assertThat(outside.ask("put plums 4")).isEqualTo("4");
