@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl.command;
 
+import com.google.common.base.Suppliers;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -11,7 +12,7 @@ import java.util.function.Supplier;
 public record Group(String name, List<String> aliases, String summary, Supplier<List<Entry>> source) implements Entry {
 
   public static Group of(String name, String summary, Supplier<List<Entry>> commands) {
-    return new Group(name, List.of(), summary, commands);
+    return new Group(name, List.of(), summary, Suppliers.memoize(commands::get)::get);
   }
 
   public List<Entry> commands() {
