@@ -26,15 +26,20 @@ final class SampleEngine implements AutoCloseable {
       {"Name": "m1", "OSType": "linux", "Architecture": "x86_64", "NCPU": 2, "MemTotal": 1073741824, "ServerVersion": "28.5.2",
        "Labels": [], "Plugins": {"Network": ["bridge"], "Volume": ["local"]}, "Runtimes": {"runc": {"path": "runc"}},
        "Swarm": {"LocalNodeState": "inactive"}}""";
-  private static final String CONTAINER = """
-      {"Id": "%s", "State": {"Status": "%s", "ExitCode": 0, "StartedAt": "0001-01-01T00:00:00Z"}, "Config": %s, "HostConfig": %s,
-       "Mounts": [], "NetworkSettings": {"Ports": {}, "Networks": {"bridge": {"IPAddress": "192.0.2.2"}}}}""";
 
   private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
   private final Map<String, Container> containers = new HashMap<>();
   private final List<OutputStream> watchers = new ArrayList<>();
 
-  private record Container(JsonNode request, String state) {}
+  private record Container(JsonNode request, String state) {
+
+    String json(String id) {
+      return """
+          {"Id": "%s", "State": {"Status": "%s", "ExitCode": 0, "StartedAt": "0001-01-01T00:00:00Z"}, "Config": %s, "Mounts": [],
+           "HostConfig": %s, "NetworkSettings": {"Ports": {}, "Networks": {"bridge": {"IPAddress": "192.0.2.2"}}}}"""
+          .formatted(id, state, request, request.path("HostConfig"));
+    }
+  }
 
   SampleEngine() throws IOException {
     server.createContext("/", this::serve);
@@ -72,8 +77,7 @@ final class SampleEngine implements AutoCloseable {
     String name = path[0];
     Container container = containers.get(name);
     switch (container == null ? "missing" : path.length == 1 ? "remove" : path[1]) {
-      case "json" -> answer(call, 200,
-          CONTAINER.formatted(name, container.state(), container.request(), container.request().path("HostConfig")));
+      case "json" -> answer(call, 200, container.json(name));
       case "start" -> change(call, name, "running");
       case "stop" -> change(call, name, "exited");
       case "remove" -> {
