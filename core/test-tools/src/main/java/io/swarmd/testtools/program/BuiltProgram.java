@@ -23,11 +23,12 @@ public record BuiltProgram(Path root, String name, String options) {
   /** Limits its use of memory, because many programs share the machine with the tests. They share its disk too. */
   private static final String SMALL = "-XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xmx256m -Dswarmd.disk.never-nearly-full=true";
   /**
-   * The JVM's own thresholds. Methods that are hot during the rehearsal should be optimized early later, even if the program's
-   * options delay that.
+   * The rehearsal is short, and must optimize its hot methods to record their profiles, even if the program's options delay
+   * that.
    */
-  private static final List<String> DEFAULT_THRESHOLDS = List.of("-XX:Tier4InvocationThreshold=5000",
-      "-XX:Tier4MinInvocationThreshold=600", "-XX:Tier4CompileThreshold=15000", "-XX:Tier4BackEdgeThreshold=40000");
+  private static final List<String> EARLY_THRESHOLDS = List.of("-XX:Tier4InvocationThreshold=5000",
+      "-XX:Tier4MinInvocationThreshold=600", "-XX:Tier4CompileThreshold=15000", "-XX:Tier4BackEdgeThreshold=40000",
+      "-XX:Tier2InvokeNotifyFreqLog=7", "-XX:Tier2BackedgeNotifyFreqLog=11");
 
   /** A program of this version. */
   public BuiltProgram(String name) {
@@ -57,7 +58,7 @@ public record BuiltProgram(Path root, String name, String options) {
     NativeCode.unpack(jar.resolveSibling("lib"));
     Path start = Files.createDirectories(jar.resolveSibling("start"));
     List<String> command = new ArrayList<>(List.of(java(), "@" + root.resolve("bin").resolve(name + ".options")));
-    command.addAll(DEFAULT_THRESHOLDS);
+    command.addAll(EARLY_THRESHOLDS);
     command.addAll(List.of("-Djava.library.path=" + jar.resolveSibling("lib"),
         "-XX:AOTCacheOutput=" + start.resolve("new.aot"), "-cp", jar.toString(), main));
     command.addAll(arguments);
