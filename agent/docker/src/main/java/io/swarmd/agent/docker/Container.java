@@ -10,8 +10,6 @@ import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.docker.request.TaskLabels;
 import io.swarmd.agent.exec.ExitFailure;
 import io.swarmd.api.ContainerStatus;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -29,8 +27,7 @@ record Container(InspectContainerResponse inspected) {
   /** The container with this name or id, if it exists. */
   static Optional<Container> find(Engine engine, String name) {
     try {
-      return Optional.of(new Container(engine.read(
-          "/containers/" + URLEncoder.encode(name, StandardCharsets.UTF_8) + "/json", InspectContainerResponse.class)));
+      return Optional.of(new Container(engine.read(client -> client.inspectContainerCmd(name).exec())));
     } catch (EngineRefusal refused) {
       if (refused.isNotFound()) {
         return Optional.empty();

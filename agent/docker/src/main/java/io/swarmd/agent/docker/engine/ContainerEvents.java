@@ -98,7 +98,7 @@ public final class ContainerEvents implements AutoCloseable {
     String untilItEnds() {
       String from = Long.toString(since);
       try {
-        engine.ask(client -> {
+        engine.read(client -> {
           client.eventsCmd().withEventTypeFilter(EventType.CONTAINER).withEventFilter(EVENTS).withLabelFilter(label)
               .withSince(from).exec(this);
           return end.join();

@@ -8,6 +8,7 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.core.DefaultDockerClientConfig;
 import com.github.dockerjava.core.DockerClientConfig;
+import com.github.dockerjava.core.DockerClientConfigDelegate;
 import com.github.dockerjava.core.DockerClientImpl;
 import com.github.dockerjava.httpclient5.ApacheDockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient;
@@ -46,6 +47,7 @@ public final class Engine implements AutoCloseable {
   private final String address;
   private final DockerHttpClient http;
   private final DockerClient client;
+  private final DockerClient withoutRawValues;
 
   /** @param address {@code unix:///path} or {@code tcp://host:port} */
   public Engine(String address) {
@@ -57,6 +59,12 @@ public final class Engine implements AutoCloseable {
         .withDockerConfig("/nonexistent").build();
     http = new ApacheDockerHttpClient.Builder().dockerHost(uri).connectionTimeout(CONNECT).build();
     client = DockerClientImpl.getInstance(config, http);
+    withoutRawValues = DockerClientImpl.getInstance(new DockerClientConfigDelegate(config) {
+      @Override
+      public ObjectMapper getObjectMapper() {
+        return JSON;
+      }
+    }, http);
   }
 
   public String address() {
@@ -82,6 +90,14 @@ public final class Engine implements AutoCloseable {
     } catch (RuntimeException failure) {
       throw translated(failure);
     }
+  }
+
+  /**
+   * Like {@link #ask}, for frequent calls without a body. Their answers have no raw values: to keep those, the library converts
+   * each object again for every level that it is nested in.
+   */
+  public <A> A read(Function<DockerClient, A> call) {
+    return ask(_ -> call.apply(withoutRawValues));
   }
 
   /**
@@ -173,18 +189,6 @@ public final class Engine implements AutoCloseable {
   /** Makes a call and parses the JSON answer. */
   public JsonNode json(String path) {
     return readJson(DockerHttpClient.Request.builder().method(DockerHttpClient.Request.Method.GET).path(path).build());
-  }
-
-  /**
-   * Makes a call and parses the answer into a class of the library, without its raw values. To keep those, the library converts
-   * each object again for every level that it is nested in.
-   */
-  public <A> A read(String path, Class<A> type) {
-    try (DockerHttpClient.Response response = open(path)) {
-      return JSON.readValue(response.getBody().readAllBytes(), type);
-    } catch (IOException broken) {
-      throw gone(broken);
-    }
   }
 
   private JsonNode readJson(DockerHttpClient.Request request) {

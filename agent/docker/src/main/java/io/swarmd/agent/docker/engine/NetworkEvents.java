@@ -41,7 +41,7 @@ public final class NetworkEvents implements AutoCloseable {
 
     void untilItEnds() {
       try {
-        engine.ask(client -> {
+        engine.read(client -> {
           client.eventsCmd().withEventTypeFilter(EventType.NETWORK).withEventFilter("connect", "disconnect").exec(this);
           return end.join();
         });

@@ -55,7 +55,7 @@ public final class Download extends AnswerStream<PullResponseItem> {
    * @throws IllegalStateException with the Engine's reason
    */
   public void run(Engine engine, String repository, String version, AuthConfig login) {
-    engine.ask(client -> {
+    engine.read(client -> {
       client.pullImageCmd(repository).withTag(version).withAuthConfig(login).exec(this);
       await();
       return true;
