@@ -42,7 +42,7 @@ class StartUpCache {
   private static final BuiltProgram PROGRAM = new BuiltProgram("swarmctl");
   private static final List<String> LINES = List.of("node ls", "node inspect alpha", "service ls", "service inspect web",
       "service ps web", "service scale web=2", "service create --name db --image host --env A=1 --replicas 2",
-      "task ls", "network ls", "network inspect net", "cluster inspect default", "node ls --format json",
+      "task ls", "node ls -q", "network ls", "network inspect net", "cluster inspect default", "node ls --format json",
       "secret ls", "config ls", "service create", "nowhere", "node ls --help", "--help", "__complete -- node rm a");
 
   @TempDir private Path directory;
