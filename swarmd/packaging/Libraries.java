@@ -1,9 +1,24 @@
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassFile.ConstantPoolSharingOption;
+import java.lang.classfile.ClassFile.DebugElementsOption;
+import java.lang.classfile.ClassFile.ShortJumpsOption;
+import java.lang.classfile.ClassFile.StackMapsOption;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeModel;
+import java.lang.classfile.CodeTransform;
+import java.lang.classfile.attribute.StackMapTableAttribute;
+import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.constantpool.PoolEntry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.jar.Attributes.Name;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
@@ -13,8 +28,9 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Copies the libraries that programs name, without native code for other platforms. What is for this one lies beside them, so
- * that it need not be unpacked at each start. To be run as {@code java Libraries.java PROGRAM.jar... TO}.
+ * Copies the libraries that programs name, without unused packages, names of local variables, and native code. The code for this
+ * platform lies beside them, so that it need not be unpacked at each start. To be run as
+ * {@code java Libraries.java PROGRAM.jar... TO}.
  */
 final class Libraries {
 
@@ -25,17 +41,31 @@ final class Libraries {
     case "aarch64" -> ".*linux[-/]aarch_?64[./].*";
     default -> throw new IllegalStateException("There are no packages for " + System.getProperty("os.arch"));
   });
+  /** Ratis' own transport and metrics, for which swarmd has others, and the messages of Google's APIs that come with gRPC. */
+  private static final Pattern UNUSED = Pattern.compile(String.join("|",
+      "org/apache/ratis/thirdparty/(io/grpc|com/codahale|com/google/(gson|protobuf/util))/",
+      "org/apache/ratis/thirdparty/io/netty/(resolver/dns|handler/(proxy|ssl/ocsp|codec/(dns|http|http2|rtsp|spdy)))/",
+      "org/apache/ratis/(test/|proto/grpc/|proto/FileTransferExampleServiceGrpc)",
+      "com/google/(api|apps|cloud|geo|logging|longrunning|rpc|shopping|type)/",
+      "io/grpc/protobuf/StatusProto"));
+  /** Line numbers stay, for stack traces. No jump may be rewritten, as the old stack maps would not fit then. */
+  private static final ClassFile CLASSES = ClassFile.of(DebugElementsOption.DROP_DEBUG, ConstantPoolSharingOption.NEW_POOL,
+      StackMapsOption.DROP_STACK_MAPS, ShortJumpsOption.FAIL_ON_SHORT_JUMPS);
 
   private Libraries() {}
 
   public static void main(String... places) throws IOException {
     Path to = Files.createDirectories(Path.of(places[places.length - 1]));
+    Map<Path, Path> sources = new HashMap<>();
     for (Path program : Stream.of(places).limit(places.length - 1).map(Path::of).toList()) {
       try (JarFile jar = new JarFile(program.toFile())) {
         for (String library : jar.getManifest().getMainAttributes().getValue(Name.CLASS_PATH).split(" ")) {
-          copy(program.resolveSibling(library), to.resolve(Path.of(library).getFileName()));
+          sources.put(to.resolve(Path.of(library).getFileName()), program.resolveSibling(library));
         }
       }
+    }
+    for (Map.Entry<Path, Path> library : sources.entrySet()) {
+      copy(library.getValue(), library.getKey());
     }
   }
 
@@ -50,7 +80,10 @@ final class Libraries {
         }
       }
       try (ZipOutputStream fresh = new ZipOutputStream(Files.newOutputStream(to))) {
-        jar.stream().filter(entry -> !isNative(entry)).forEach(entry -> add(jar, entry, fresh));
+        // A changed class would not match its signature.
+        boolean isSigned = jar.stream().anyMatch(entry -> entry.getName().endsWith(".SF"));
+        jar.stream().filter(entry -> !isNative(entry) && !UNUSED.matcher(entry.getName()).lookingAt())
+            .forEach(entry -> add(jar, entry, fresh, isSigned));
       }
     }
     Files.setLastModifiedTime(to, FileTime.fromMillis(Files.getLastModifiedTime(from).toMillis()));
@@ -60,12 +93,36 @@ final class Libraries {
     return NATIVE.matcher(entry.getName()).matches();
   }
 
-  private static void add(ZipFile jar, ZipEntry entry, ZipOutputStream to) {
+  private static void add(ZipFile jar, ZipEntry entry, ZipOutputStream to, boolean isSigned) {
     try (InputStream content = jar.getInputStream(entry)) {
       to.putNextEntry(new ZipEntry(entry.getName()));
-      content.transferTo(to);
+      byte[] bytes = content.readAllBytes();
+      to.write(entry.getName().endsWith(".class") && !isSigned ? strip(CLASSES.parse(bytes)) : bytes);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
+    }
+  }
+
+  /** Keeps the compiler's stack maps: to compute new ones would need classes that libraries only name. */
+  private static byte[] strip(ClassModel type) {
+    requireNoUnused(type);
+    return CLASSES.transformClass(type, ClassTransform.transformingMethods((method, part) -> {
+      if (part instanceof CodeModel code) {
+        method.transformCode(code, CodeTransform.endHandler(end -> code.findAttribute(Attributes.stackMapTable())
+            .ifPresent(frames -> end.with(StackMapTableAttribute.of(frames.entries())))));
+      } else {
+        method.with(part);
+      }
+    }));
+  }
+
+  /** A newer library that needs one of those packages must fail the build, and not a node. */
+  private static void requireNoUnused(ClassModel type) {
+    for (PoolEntry constant : type.constantPool()) {
+      if (constant instanceof ClassEntry other && UNUSED.matcher(other.asInternalName()).lookingAt()) {
+        throw new IllegalStateException(
+            type.thisClass().asInternalName() + " needs " + other.asInternalName() + ", which Libraries.UNUSED leaves out");
+      }
     }
   }
 }
