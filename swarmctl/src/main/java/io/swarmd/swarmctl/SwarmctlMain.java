@@ -37,8 +37,6 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.StandardProtocolFamily;
-import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +77,6 @@ public final class SwarmctlMain {
 
   /** Runs a command line with this process's streams, and returns the exit code. */
   static int run(String... arguments) {
-    Thread.ofPlatform().daemon().name("prepare").start(SwarmctlMain::prepare);
     LogManager.getLogManager().reset(); // users see errors as one line, not the logs of libraries
     PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.UTF_8);
     PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
@@ -92,20 +89,6 @@ public final class SwarmctlMain {
       return Program.FAILED;
     }
     return code;
-  }
-
-  /**
-   * Does on a second core what the first call would wait for. Protobuf looks for classes of Android, for which Java opens all
-   * jars, and the first Unix socket loads the security providers. It uses only the JDK: classes of protobuf initialize each
-   * other, so two threads could deadlock there.
-   */
-  private static void prepare() {
-    ClassLoader.getSystemResource("in/no/jar");
-    try {
-      SocketChannel.open(StandardProtocolFamily.UNIX).close();
-    } catch (IOException | UnsupportedOperationException unavailable) {
-      // A command that needs a socket reports this itself.
-    }
   }
 
   /** A program such as {@code head} may stop reading when it has enough. */
