@@ -97,7 +97,12 @@ final class Libraries {
     try (InputStream content = jar.getInputStream(entry)) {
       to.putNextEntry(new ZipEntry(entry.getName()));
       byte[] bytes = content.readAllBytes();
-      to.write(entry.getName().endsWith(".class") && !isSigned ? strip(CLASSES.parse(bytes)) : bytes);
+      if (entry.getName().endsWith(".class")) {
+        ClassModel type = CLASSES.parse(bytes);
+        requireNoUnused(type);
+        bytes = isSigned ? bytes : strip(type);
+      }
+      to.write(bytes);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
@@ -105,7 +110,6 @@ final class Libraries {
 
   /** Keeps the compiler's stack maps: to compute new ones would need classes that libraries only name. */
   private static byte[] strip(ClassModel type) {
-    requireNoUnused(type);
     return CLASSES.transformClass(type, ClassTransform.transformingMethods((method, part) -> {
       if (part instanceof CodeModel code) {
         method.transformCode(code, CodeTransform.endHandler(end -> code.findAttribute(Attributes.stackMapTable())
