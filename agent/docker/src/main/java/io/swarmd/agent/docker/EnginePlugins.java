@@ -94,7 +94,7 @@ public final class EnginePlugins implements DriverSource {
   private final class Events extends AnswerStream<Event> {
 
     void untilTheyEnd(Instant since) {
-      engine.ask(client -> {
+      engine.read(client -> {
         client.eventsCmd().withEventTypeFilter(EventType.PLUGIN).withSince(Long.toString(since.getEpochSecond())).exec(this);
         return end.join();
       });
