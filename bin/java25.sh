@@ -46,6 +46,23 @@ swarmd_cache_fits() {
   done
 }
 
+# Sets COLLECTOR to the flags that replace the serial garbage collector, if the user's options need another. Java rejects two
+# collectors. With a heap of 3 GiB or more, the serial one would pause a manager for so long that it loses the lead.
+swarmd_collector() {
+  local option bits heap=0
+  COLLECTOR=
+  for option in $1; do
+    if [[ $option =~ ^-XX:[+]Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC$ ]]; then
+      COLLECTOR=-XX:-UseSerialGC
+      return
+    elif [[ $option =~ ^(-Xmx|-XX:MaxHeapSize=)([0-9]+)([kKmMgGtT]?)$ ]]; then
+      case ${BASH_REMATCH[3]} in [kK]) bits=10 ;; [mM]) bits=20 ;; [gG]) bits=30 ;; [tT]) bits=40 ;; *) bits=0 ;; esac
+      heap=$((10#${BASH_REMATCH[2]} << bits))
+    fi
+  done
+  [ "$heap" -lt $((3 << 30)) ] || COLLECTOR="-XX:-UseSerialGC -XX:+UseG1GC"
+}
+
 swarmd_java_version() {
   "$1" -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.specification\.version = \([0-9]*\).*/\1/p'
 }

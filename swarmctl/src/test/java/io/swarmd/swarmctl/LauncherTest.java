@@ -27,6 +27,18 @@ class LauncherTest {
     assertThat(new String(bash.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8)).isEqualTo(used + "\n");
   }
 
+  @ParameterizedTest
+  @CsvSource({"'', Serial", "-Xmx3071m, Serial", "-Xmx3072M, G1", "-Xmx4g, G1", "-XX:MaxHeapSize=4294967296, G1",
+      "-Xmx4g -Xmx1g, Serial", "-Xmx4g -XX:+DisableExplicitGC, G1", "-XX:+UseG1GC, G1", "-Xmx4g -XX:+UseParallelGC, Parallel",
+      "-XX:+UseSerialGC -Xmx4g, Serial", "-XX:-UseSerialGC -XX:+UseParallelGC, Parallel"})
+  void javaUsesTheCollectorThatTheOptionsNeed(String options, String collector) throws IOException {
+    ProcessBuilder bash = new ProcessBuilder("bash", "-euc",
+        ". ./java25.sh; swarmd_collector \"$1\"; \"$0\" @swarmd.options $COLLECTOR $1 -Xlog:gc -version",
+        System.getProperty("java.home") + "/bin/java", options)
+        .directory(Checkout.file("bin").toFile()).redirectErrorStream(true);
+    assertThat(new String(bash.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8)).contains("Using " + collector);
+  }
+
   /** Java would start with the classes that the cache has of an earlier build. */
   @ParameterizedTest
   @CsvSource({"start/swarmctl.aot, swarmctl.aot", "swarmctl-1.jar, none", "lib/model.jar, none"})
