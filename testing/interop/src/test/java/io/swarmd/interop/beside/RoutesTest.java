@@ -117,6 +117,13 @@ class RoutesTest {
     assertThat(swarm.swarm().running("swarmd-door").getFirst().getId()).isEqualTo(door);
   }
 
+  /** The door is the only task of m1, and joined the network after its start. */
+  @Test
+  void networkCheckTestsFromAndToTheDoor() {
+    assertThat(swarm.ctl("network check front")).containsPattern("m1 +m2 .* ok").containsPattern("m2 +m1 .* ok")
+        .doesNotContain("Not tested");
+  }
+
   @Test
   @Tag("routes-7")
   void updateLosesNoRequest() throws IOException {
