@@ -218,7 +218,7 @@ class StackDeploymentTest {
 
     line.control.nodes.add(Node.newBuilder().setId("two").build());
     String file = file("web: {image: nginx, volumes: ['./site:/site', '/etc/hosts:/h']}");
-    line.shows("stack", "deploy", "-c", file, "shop");
+    line.shows("stack", "deploy", "-c", file, "--resolve-image", "never", "shop");
     assertThat(line.err).isEqualTo("Warning: shop_web mounts " + folder.resolve("site")
         + " of the node that runs the task: each node has its own data there\n");
   }

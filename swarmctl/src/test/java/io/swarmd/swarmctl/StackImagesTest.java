@@ -125,7 +125,12 @@ class StackImagesTest {
     ServiceSpec first = deploy(file("image: nginx"));
     line.environment.put("DOCKER_HOST", "unix://" + folder.resolve("none"));
     assertThat(deploy(file("image: nginx"))).isEqualTo(first);
+    assertThat(line.err).isEqualTo("Warning: cannot check for a newer nginx:latest, as no Docker API answers at unix://"
+        + folder.resolve("none") + ": set DOCKER_HOST, or use --resolve-image never\n");
+    assertThat(deploy(file("image: nginx"), "--resolve-image", "never")).isEqualTo(first);
     assertThat(line.err).isEmpty();
+    deploy(file("image: httpd"));
+    assertThat(line.err).as("nodes get a new name by themselves").isEmpty();
 
     askTheEngine();
     assertThat(image(deploy(file("image: own/image")))).isEqualTo("own/image:latest");

@@ -51,6 +51,11 @@ public final class RegistryImages {
         .orElse(USUAL_ENGINE);
   }
 
+  /** The address of the Docker API that is asked. */
+  public String address() {
+    return engine;
+  }
+
   /**
    * @param login as managers take it
    * @return empty where there is no Engine

@@ -40,6 +40,8 @@ final class ServiceImages {
   /** Names of images of this machine's Engine, by service. */
   private final Map<String, String> local = new HashMap<>();
   private final Set<String> building = new HashSet<>();
+  /** Images about which no Engine could be asked. */
+  private final Set<String> unanswered = new HashSet<>();
   private RegistryImages registries;
   private DockerProgram docker;
 
@@ -83,9 +85,13 @@ final class ServiceImages {
     String when = in.given(StackCommands.RESOLVE.name()) ? in.text(StackCommands.RESOLVE.name()) : "always";
     if (when.equals("always") || when.equals("changed") && same.isEmpty()) {
       Optional<RegistryImage> found = registryImage(wanted);
+      String image = wanted.getTask().getContainer().getImage();
       if (found.isPresent()) {
-        String image = wanted.getTask().getContainer().getImage();
         return with(wanted, image.contains("@") ? image : image + "@" + found.get().digest(), found.get().platforms());
+      }
+      if (same.isPresent() && !image.contains("@") && unanswered.remove(image)) {
+        in.err().println("Warning: cannot check for a newer " + image + ", as no Docker API answers at " + registries.address()
+            + ": set DOCKER_HOST, or use --resolve-image never");
       }
     }
     return same.map(ServiceSpec::getTask).map(task ->
@@ -116,8 +122,12 @@ final class ServiceImages {
       registries = new RegistryImages(in);
     }
     try {
-      return registries.find(image, in.on(StackCommands.LOGIN.name())
+      Optional<RegistryImage> found = registries.find(image, in.on(StackCommands.LOGIN.name())
           ? DockerLogins.of(in::variable).find(Registry.of(image)) : Optional.empty());
+      if (found.isEmpty()) {
+        unanswered.add(image);
+      }
+      return found;
     } catch (UnknownImageException unknown) {
       in.err().println("Warning: nodes may run different versions of " + image + ", as its digest is not known: "
           + unknown.getMessage());
