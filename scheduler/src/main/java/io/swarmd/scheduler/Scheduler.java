@@ -275,9 +275,9 @@ public final class Scheduler implements ControlLoop {
     boolean failed = state == TaskState.FAILED || state == TaskState.REJECTED;
     boolean placedHere = hosts.chargeOf(task.getId()).filter(charge -> !charge.preset()).isPresent();
     if (failed && placedHere && hosts.recordFailure(task, now)) {
-      log.warn("tasks of service {} failed {} times on node {} within {}: it is used last for this version",
+      log.warn("tasks of service {} failed {} times on node {} within {} minutes: it is used last for this version",
           task.getServiceAnnotations().getName(), RecentFailures.LIMIT,
-          NodeName.of(hosts.find(task.getNodeId()).map(Host::node), task.getNodeId()), RecentFailures.WINDOW);
+          NodeName.of(hosts.find(task.getNodeId()).map(Host::node), task.getNodeId()), RecentFailures.WINDOW.toMinutes());
     }
   }
 
