@@ -103,17 +103,20 @@ class EngineRequestsTest {
   @Tag("engine-43")
   void filters() throws IOException {
     node.output("service", "create", "-d", "--no-resolve-image", "--name", "web", "--label", "a=b", "img");
+    node.output("service", "create", "-d", "--no-resolve-image", "--name", "other", "--label", "a=c", "img");
     String byList = requests.ask("GET /services?filters=%7B%22label%22%3A%5B%22a%3Db%22%5D%7D");
     String byMap = requests.ask("GET /services?filters=%7B%22label%22%3A%7B%22a%3Db%22%3Atrue%7D%7D");
-    assertThat(body(byList)).contains("\"web\"");
-    assertThat(body(byList).length()).isEqualTo(body(byMap).length());
+    for (String answer : List.of(byList, byMap)) {
+      assertThat(new JsonMapper().readTree(body(answer)).valueStream().map(service -> service.at("/Spec/Name").asText()))
+          .containsExactly("web");
+    }
     assertThat(requests.ask("GET /tasks?filters=%7B%22desired-state%22%3A%5B%22bogus%22%5D%7D"))
         .startsWith("HTTP/1.1 500").contains("Invalid desired-state filter: 'bogus'");
     assertThat(requests.ask("GET /tasks?filters=%7B%22desired-state%22%3A%5B%22RUNNING%22%2C%22complete%22%5D%7D"))
         .startsWith("HTTP/1.1 200");
     assertThat(requests.ask("GET /services?filters=%7B%22colour%22%3A%5B%22a%22%5D%7D")).startsWith("HTTP/1.1 400")
         .contains("invalid filter 'colour'");
-    node.output("service", "rm", "web");
+    node.output("service", "rm", "web", "other");
   }
 
   private static String body(String answer) {
