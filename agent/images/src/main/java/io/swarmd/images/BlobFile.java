@@ -56,7 +56,8 @@ final class BlobFile {
     if (!coming && !complete) {
       coming = true;
       failure = Optional.empty();
-      Thread.ofVirtual().name("image-part").start(() -> run(sources));
+      // With a fast source this thread decompresses and hashes without ever blocking (design notes, D5).
+      Thread.ofPlatform().daemon().name("image-part").start(() -> run(sources));
     }
   }
 

@@ -5,11 +5,16 @@ import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.PushbackInputStream;
 import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.slf4j.LoggerFactory;
 
 /** Converts between a blob and the compressed blocks in which nodes send and keep it (dispatch sheet, 13.7). */
@@ -104,6 +109,9 @@ public final class CompressedBlobs {
 
   private abstract static class Converted extends InputStream {
 
+    private static final ExecutorService THREADS =
+        Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("image-block").factory());
+
     private final InputStream input;
     private final Block current = new Block();
     private ByteBuffer unread = ByteBuffer.allocate(0);
@@ -127,13 +135,25 @@ public final class CompressedBlobs {
         return 0;
       }
       if (!unread.hasRemaining()) {
-        // With a fast reader this thread never blocks, and would keep its carrier from the other virtual threads.
-        Thread.yield();
-        unread = next(current);
+        unread = nextOnPlatformThread();
       }
       int taken = Math.min(length, unread.remaining());
       unread.get(target, offset, taken);
       return taken == 0 ? -1 : taken;
+    }
+
+    /** With a fast receiver a virtual thread would never block, and would starve the others (design notes, D5). */
+    private ByteBuffer nextOnPlatformThread() throws IOException {
+      Future<ByteBuffer> converted = THREADS.submit(() -> next(current));
+      try {
+        return converted.get();
+      } catch (ExecutionException failure) {
+        throw failure.getCause() instanceof IOException cause ? cause : new IOException(failure.getCause());
+      } catch (InterruptedException interrupted) {
+        converted.cancel(true);
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException();
+      }
     }
 
     @Override

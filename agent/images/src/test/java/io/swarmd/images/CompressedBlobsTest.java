@@ -21,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.commons.io.input.NullInputStream;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -134,6 +135,17 @@ class CompressedBlobsTest {
   }
 
   @Test
+  void aLayerIsReceivedOnAPlatformThread() throws IOException {
+    AtomicBoolean isVirtual = new AtomicBoolean(true);
+    all(receive((digest, offset) -> {
+      isVirtual.set(Thread.currentThread().isVirtual());
+      return olderNode(digest, offset);
+    }).open(digest(), 0));
+    assertThat(isVirtual).isFalse();
+  }
+
+  /** Whether a thread starves depends on the scheduler's queue that it lands in. */
+  @RepeatedTest(value = 20, failureThreshold = 1)
   void compressingLetsOtherVirtualThreadsRun() throws InterruptedException {
     assertThat(CompressedBlobs.isAvailable()).isTrue();
     int threads = Runtime.getRuntime().availableProcessors() + 1;
@@ -151,6 +163,9 @@ class CompressedBlobsTest {
         });
       }
       boolean allRan = started.await(TEST_SECONDS / 2, TimeUnit.SECONDS);
+      CountDownLatch late = new CountDownLatch(1);
+      Thread.ofPlatform().start(() -> Thread.startVirtualThread(late::countDown));
+      allRan = allRan && late.await(TEST_SECONDS / 4, TimeUnit.SECONDS);
       isOver.set(true);
       assertThat(allRan).isTrue();
     }

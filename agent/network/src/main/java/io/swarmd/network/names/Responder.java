@@ -90,7 +90,8 @@ final class Responder {
     InetAddress address = client.socket().getInetAddress();
     Conversation conversation = new Conversation(client,
         question -> answering.answerWaiting(question, () -> clients.apply(address), Answer.LONGEST));
-    Thread.ofVirtual().name("name-connection").start(() -> {
+    // With a client that sends queries without a pause this thread never blocks (design notes, D5).
+    Thread.ofPlatform().daemon().name("name-connection").start(() -> {
       try {
         conversation.run();
       } finally {
@@ -112,8 +113,9 @@ final class Responder {
         socket.setSoTimeout((int) SILENCE.toMillis());
         socket.setTcpNoDelay(true);
         DataInputStream in = new DataInputStream(socket.getInputStream());
-        while (answer(in.readNBytes(in.readUnsignedShort()), socket.getOutputStream())) {
-          Thread.yield(); // lets other clients run between the queries of a busy one
+        boolean continues = true;
+        while (continues) {
+          continues = answer(in.readNBytes(in.readUnsignedShort()), socket.getOutputStream());
         }
       } catch (IOException ended) {
         LOG.trace("a client is done: {}", ended.toString());

@@ -12,11 +12,17 @@ import io.swarmd.network.names.rule.QueryContext;
 import io.swarmd.network.names.wire.Received;
 import io.swarmd.network.names.wire.Received.Question;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.ServerSocketChannel;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
@@ -24,6 +30,7 @@ import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
+import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
@@ -61,6 +68,25 @@ class QueryHandlerTest {
     } catch (TextParseException tooLong) {
       return Optional.empty();
     }
+  }
+
+  /** Virtual threads of busy clients would starve all others. */
+  @Example
+  void aTcpClientIsAnsweredOnAPlatformThread() throws IOException {
+    AtomicBoolean isVirtual = new AtomicBoolean(true);
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    try (Receiver receiver = new Receiver()) {
+      QuerySockets sockets = new QuerySockets(any, DatagramChannel.open().bind(any), ServerSocketChannel.open().bind(any));
+      new Responder(answering(), _ -> {
+        isVirtual.set(Thread.currentThread().isVirtual());
+        return ASKING;
+      }).open(sockets, receiver);
+      SimpleResolver client = new SimpleResolver((InetSocketAddress) sockets.connections().getLocalAddress());
+      client.setTCP(true);
+      assertThat(client.send(Message.newQuery(Record.newRecord(Name.fromString("web."), Type.A, DClass.IN))).toString())
+          .contains("10.0.1.2");
+    }
+    assertThat(isVirtual).isFalse();
   }
 
   @Property
