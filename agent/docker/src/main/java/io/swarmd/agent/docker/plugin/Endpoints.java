@@ -58,9 +58,25 @@ final class Endpoints {
   }
 
   void forget(String taskId) {
-    tasks.remove(taskId);
+    Task task = tasks.remove(taskId);
     namespaceOpener.forget(taskId);
     containers.forget(taskId);
+    // A manually started container may outlive its task.
+    if (task != null && !task.getSpec().hasAttachment()) {
+      removeLeftovers(taskId);
+    }
+  }
+
+  /** An Engine that was killed while it started a container does not delete the endpoints of that start. */
+  private void removeLeftovers(String taskId) {
+    for (ContainerEndpoint endpoint : endpoints.values()) {
+      if (endpoint.taskId().equals(taskId)) {
+        var _ = remove(endpoint.id()).exceptionally(failure -> {
+          log.warn("endpoint {} may be left: {}", endpoint.id(), failure.getMessage());
+          return null;
+        });
+      }
+    }
   }
 
   /**

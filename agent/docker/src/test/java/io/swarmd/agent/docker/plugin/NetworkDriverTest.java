@@ -128,6 +128,19 @@ class NetworkDriverTest {
   }
 
   @Test
+  void anEndpointThatTheEngineNeverDeletesIsRemovedWithItsTask() {
+    enterByHand("a");
+    endpoints.add(task.toBuilder().setId("task2").build());
+    for (String id : List.of("1", "2")) {
+      create("e" + id, "task" + id, "n1");
+      join("e" + id, NAMESPACE);
+    }
+    endpoints.forget("a");
+    endpoints.forget("task1");
+    await().untilAsserted(() -> assertThat(networks.connected).containsOnlyKeys("swe2", "swe-a"));
+  }
+
+  @Test
   void theContainerOfATaskEntersNoNetworkByHand() {
     containers.note("c1", NAMESPACE, "task1");
     assertThat(enterByHand("a").path("Err").asText()).startsWith("this container runs a task of the swarm");
