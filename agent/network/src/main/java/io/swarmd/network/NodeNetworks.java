@@ -41,7 +41,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -80,8 +79,6 @@ public final class NodeNetworks implements TaskNetworks {
   private final NetworkProber prober;
   private final AtomicBoolean closed = new AtomicBoolean();
   private final IngressLeg ingress;
-  /** The tasks of doors by id, with their current networks: a door is opened without any. */
-  private final Map<String, Task> doors = new ConcurrentHashMap<>();
   private volatile Runnable changed = () -> { };
   private volatile Optional<DirectImages> images = Optional.empty();
 
@@ -224,9 +221,7 @@ public final class NodeNetworks implements TaskNetworks {
   public Map<String, String> connectDoor(Task door) {
     return onLoop(() -> {
       reconciler.scheduleCleanup();
-      OpenTask open = tasks.get(door.getId()).orElseThrow(() -> new IllegalStateException("its network is not open"));
-      doors.put(door.getId(), door);
-      return DoorLegs.update(door, open, tasks);
+      return tasks.connectDoor(door);
     });
   }
 
@@ -282,14 +277,13 @@ public final class NodeNetworks implements TaskNetworks {
   public NetworkProbeResult probe(String taskId, NetworkProbe probe) throws IOException {
     OpenTask task = onLoop(() -> tasks.get(taskId)).orElseThrow(
         () -> new IllegalStateException("the task's network is not open: try again once it runs"));
-    return prober.probe(doors.getOrDefault(taskId, task.task()), task.namespace(), probe);
+    return prober.probe(task.connected(), task.namespace(), probe);
   }
 
   @Override
   public void release(String taskId) {
     boolean isProcess = onLoop(() -> tasks.get(taskId).flatMap(OpenTask::process).isPresent());
     LoopCalls.on(work -> loop.schedule(isProcess ? FLUSH_DELAY : Duration.ZERO, work), () -> {
-      doors.remove(taskId);
       reconciler.release(taskId);
       return null;
     });

@@ -10,8 +10,13 @@ import java.util.Optional;
  * A task on this node whose network is open.
  *
  * @param process the network given to its process; empty for a container
+ * @param connected the task with the networks that it is in now; differs only for a door, which is opened without any
  */
-record OpenTask(Task task, NetworkNamespace namespace, OutsideLink outside, Optional<ProcessNetwork> process) {
+record OpenTask(Task task, NetworkNamespace namespace, OutsideLink outside, Optional<ProcessNetwork> process, Task connected) {
+
+  OpenTask(Task task, NetworkNamespace namespace, OutsideLink outside, Optional<ProcessNetwork> process) {
+    this(task, namespace, outside, process, task);
+  }
 
   /** Returns whether the task takes new connections in any of its networks, according to the managers. */
   boolean isServing(ClusterNetworks state) {

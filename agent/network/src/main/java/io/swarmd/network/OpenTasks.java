@@ -137,6 +137,13 @@ final class OpenTasks {
     overlay.join(port(taskId), namespace, link, wanted);
   }
 
+  /** See {@link NodeNetworks#connectDoor}. */
+  Map<String, String> connectDoor(Task task) {
+    OpenTask door = get(task.getId()).orElseThrow(() -> new IllegalStateException("its network is not open"));
+    open.put(task.getId(), new OpenTask(door.task(), door.namespace(), door.outside(), door.process(), task));
+    return DoorLegs.update(task, door, this);
+  }
+
   /** Returns the name of a process's interface in one of its networks. */
   static String link(int number) {
     return "eth" + number;
