@@ -47,7 +47,7 @@ swarmd_cache_fits() {
 }
 
 # Sets COLLECTOR to the flags that replace the serial garbage collector, if the user's options need another. Java rejects two
-# collectors. With a heap of 3 GiB or more, the serial one would pause a manager for so long that it loses the lead.
+# collectors. The second argument, if any, names the collector for a heap of 3 GiB or more.
 swarmd_collector() {
   local option bits heap=0
   COLLECTOR=
@@ -60,7 +60,7 @@ swarmd_collector() {
       heap=$((10#${BASH_REMATCH[2]} << bits))
     fi
   done
-  [ "$heap" -lt $((3 << 30)) ] || COLLECTOR="-XX:-UseSerialGC -XX:+UseG1GC"
+  [ -z "${2:-}" ] || [ "$heap" -lt $((3 << 30)) ] || COLLECTOR="-XX:-UseSerialGC -XX:+Use$2GC"
 }
 
 swarmd_java_version() {

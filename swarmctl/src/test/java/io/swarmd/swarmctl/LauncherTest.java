@@ -33,7 +33,7 @@ class LauncherTest {
       "-XX:+UseSerialGC -Xmx4g, Serial", "-XX:-UseSerialGC -XX:+UseParallelGC, Parallel"})
   void javaUsesTheCollectorThatTheOptionsNeed(String options, String collector) throws IOException {
     ProcessBuilder bash = new ProcessBuilder("bash", "-euc",
-        ". ./java25.sh; swarmd_collector \"$1\"; \"$0\" @swarmd.options $COLLECTOR $1 -Xlog:gc -version",
+        ". ./java25.sh; swarmd_collector \"$1\" G1; \"$0\" @swarmd.options $COLLECTOR $1 -Xlog:gc -version",
         System.getProperty("java.home") + "/bin/java", options)
         .directory(Checkout.file("bin").toFile()).redirectErrorStream(true);
     assertThat(new String(bash.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8)).contains("Using " + collector);
