@@ -1,4 +1,6 @@
-# Sourced by quickstart and package, which set pipefail.
+# shellcheck shell=bash
+# Sourced by the scripts that build, which set pipefail.
+: "${root:?}"
 
 # Runs Maven with these arguments and says what it does: libraries that it fetches, modules that it builds. All that Maven
 # says is in target/build.log.
@@ -18,7 +20,7 @@ run_maven() {
 
 # Reads Maven's output and prints a line for each step, with the seconds since the script began. Repeats a step that lasts.
 show_progress() {
-  local line= piece status step='starting Maven' next modules= shown=$SECONDS fetched=0
+  local line='' piece status step='starting Maven' next modules='' shown=$SECONDS fetched=0
   while :; do
     status=0
     IFS= read -r -t 1 piece || status=$?

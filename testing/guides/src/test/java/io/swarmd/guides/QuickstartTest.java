@@ -2,77 +2,120 @@ package io.swarmd.guides;
 
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.swarmd.testtools.program.BuiltProgram;
+import io.swarmd.testtools.Checkout;
+import io.swarmd.testtools.Needs;
+import io.swarmd.testtools.Tools;
+import io.swarmd.testtools.engine.Daemon;
+import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.ConnectException;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the README's first command with the programs of this build. */
+/**
+ * Runs the README's first command as root, with the programs of this build. {@code .ci/run} also runs it as an ordinary user where
+ * nothing is installed.
+ */
+@Needs({Tools.ROOT, "ip", "nft", "nsenter", "unshare", "curl", "docker", "perl", "ps"})
 class QuickstartTest {
 
-  private static final String LAST_LINE = "The web UI: ";
+  private static final String WEB_UI = "The web UI: ";
+  /** The script's own timeouts expire first. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
-  @TempDir private Path base;
+  @TempDir private Path directory;
+  private Path base;
+  private Machine machine;
+
+  @BeforeEach
+  void startMachine() {
+    base = directory.resolve("a swarm");
+    machine = Machine.start("laptop", directory);
+  }
+
+  @AfterEach
+  void stopMachine() {
+    machine.close();
+  }
 
   @Test
-  void endsWithAWebPageThatAnswersUntilItIsStopped() throws Exception {
-    URI page;
-    List<ProcessHandle> onMachines;
-    try {
-      List<String> lines = quickstart();
-      assertThat(lines.getLast()).startsWith(LAST_LINE);
-      page = URI.create(lines.getLast().substring(LAST_LINE.length()));
-      assertThat(fetch(page)).contains("<title>");
-      assertThat(quickstart("status")).contains(LAST_LINE + page).anyMatch(line -> line.contains(" hits_page "));
-      onMachines = processesOnMachines();
-    } finally {
-      quickstart("stop");
-    }
-    assertThatThrownBy(() -> fetch(page)).isInstanceOf(ConnectException.class);
-    await("no process is left").untilAsserted(() -> assertThat(onMachines).noneMatch(QuickstartTest::runs));
-    assertThat(quickstart("stop")).containsExactly("No swarm runs.");
+  void healsAfterAnInterruptedRunAndWithItsPortTaken() throws IOException {
+    interruptOnceTheFirstManagerRuns();
+    awaitNoProcess();
+    Daemon other = machine.daemon(directory.resolve("other"),
+        List.of("perl", "-MIO::Socket::INET", "-e", "$taken = IO::Socket::INET->new(LocalPort => 24280, Listen => 1); sleep"));
+    await("the port is taken").until(() -> machine.run("bash", "-c", ": < /dev/tcp/127.0.0.1/24280").succeeded());
+
+    String page = "http://localhost:24281/";
+    String output = quickstart().orFail();
+    assertThat(output).endsWith(WEB_UI + page);
+    assertThat(output.substring(output.indexOf("The swarm has healed"))).containsPattern("on worker2: hits_page\\S+ answers");
+    assertThat(machine.run("curl", "-sf", page).orFail()).contains("<title>");
+    String docker = output.lines().filter(line -> line.startsWith("   docker ")).findFirst().orElseThrow();
+    assertThat(machine.run("sh", "-c", docker).orFail()).containsPattern("hits_page .* 4/4").containsPattern("hits_counter .* 1/1");
+    assertThat(quickstart("run", "curl", "-s", "http://10.88.0.15:8080/").orFail()).contains(" answers ");
+    assertThat(quickstart("status").orFail()).contains(" hits_page ").endsWith(WEB_UI + page);
+    assertThat(quickstart().orFail()).startsWith("The swarm of the last run is still there").endsWith(WEB_UI + page);
+
+    other.kill();
+    assertThat(quickstart("stop").orFail()).contains("worker2 stopped");
+    awaitNoProcess();
+    assertThat(machine.run("curl", "-sf", page).succeeded()).isFalse();
+    assertThat(quickstart("stop").orFail()).isEqualTo("No swarm runs.");
   }
 
-  /** None where the nodes share this machine's network. */
-  private List<ProcessHandle> processesOnMachines() throws IOException, InterruptedException {
-    if (!Files.exists(base.resolve("swarm/place"))) {
-      return List.of();
-    }
-    return quickstart("run", "sh", "-c", "ls /run/netns | xargs -n 1 ip netns pids").stream()
-        .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream()).toList();
+  @Test
+  void saysWhyANodeCannotStart() {
+    ProcessBuilder command = machine.command(commandLine());
+    command.environment().put("SWARMD_JAVA_OPTS", "-XX:+NoSuchOption");
+    Output output = Output.of(command);
+    assertThat(output.exitCode()).isEqualTo(1);
+    assertThat(output.text()).contains("manager1 has exited", "Unrecognized VM option 'NoSuchOption'");
+    awaitNoProcess();
   }
 
-  /** A process that has ended has no command any more, even if nobody has collected its exit code. */
-  private static boolean runs(ProcessHandle process) {
-    return process.isAlive() && process.info().command().isPresent();
+  @Test
+  void keepsADirectoryWithOtherFiles() throws IOException {
+    Path notes = Files.writeString(Files.createDirectory(base).resolve("notes"), "mine");
+    Output output = quickstart();
+    assertThat(output.exitCode()).isEqualTo(1);
+    assertThat(output.text()).contains("set QUICKSTART_DIR to a new directory");
+    assertThat(notes).hasContent("mine");
   }
 
-  private static String fetch(URI page) throws IOException {
-    try (InputStream content = page.toURL().openStream()) {
-      return new String(content.readAllBytes(), StandardCharsets.UTF_8);
-    }
+  /** Sends SIGINT to the script's process group, as Ctrl-C does. */
+  private void interruptOnceTheFirstManagerRuns() throws IOException {
+    Path log = directory.resolve("interrupted");
+    Daemon script = machine.daemon(log, commandLine());
+    await("the first manager is started").until(() -> Files.exists(base.resolve("manager1/state")));
+    assertThat(quickstart().text()).contains("another quickstart is in progress");
+    machine.run("bash", "-c", "read -r pid _ < \"$0\"; kill -INT -- -$pid", base.resolve("script/process").toString()).orFail();
+    await("the script exits").until(() -> !script.isAlive());
+    assertThat(Files.readString(log)).contains("stopped all that it had started");
   }
 
-  /** The script limits its own waits. */
-  private List<String> quickstart(String... arguments) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of(new BuiltProgram("swarmd").root().resolve("bin/quickstart").toString()));
+  /** Apart from zombies, only the machine's first process is left, and the one that lists them. */
+  private void awaitNoProcess() {
+    await("no process is left").untilAsserted(() -> assertThat(machine.run("ps", "-eo", "s=,args=").orFail().lines())
+        .filteredOn(process -> !process.startsWith("Z")).hasSize(2));
+  }
+
+  private Output quickstart(String... arguments) {
+    return Output.of(machine.command(commandLine(arguments)), new byte[0], TIMEOUT);
+  }
+
+  private List<String> commandLine(String... arguments) {
+    List<String> command = new ArrayList<>(List.of("setsid", "env", "--default-signal=INT", "QUICKSTART_DIR=" + base,
+        "QUICKSTART_BUILD=no", Checkout.file("bin/quickstart").toString()));
     command.addAll(List.of(arguments));
-    Path output = base.resolve("output");
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
-    builder.environment().put("QUICKSTART_DIR", base.resolve("swarm").toString());
-    builder.environment().put("QUICKSTART_BUILD", "no");
-    int code = builder.start().waitFor();
-    assertThat(code).as(Files.readString(output)).isZero();
-    return Files.readAllLines(output);
+    return command;
   }
 }
