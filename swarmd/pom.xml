@@ -200,6 +200,11 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <!-- The packages' license notices are generated from the poms. -->
+          <copyPom>true</copyPom>
+          <addParentPoms>true</addParentPoms>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

@@ -26,6 +26,7 @@ cp -al %{system}/. %{buildroot}/
 mkdir -p %{buildroot}/usr/share/zsh/site-functions %{buildroot}/var/lib/swarmd
 mv %{buildroot}/usr/share/zsh/vendor-completions/* %{buildroot}/usr/share/zsh/site-functions/
 rmdir %{buildroot}/usr/share/zsh/vendor-completions
+mv %{buildroot}/usr/share/doc %{buildroot}/usr/share/licenses
 
 %files
 %defattr(-,root,root)
@@ -39,7 +40,7 @@ rmdir %{buildroot}/usr/share/zsh/vendor-completions
 /usr/lib/systemd/system/*
 /usr/lib/firewalld/zones/swarmd.xml
 /usr/share/swarmd
-/usr/share/doc/swarmd
+%license /usr/share/licenses/swarmd
 /usr/share/man/man*/*
 /usr/share/bash-completion/completions/*
 /usr/share/zsh/site-functions/*
