@@ -56,14 +56,14 @@ class ListingTest {
 
   @Test
   void versionsAreShownWhileTheyDiffer() {
-    line.control.nodes.add(swarmd("n3", "0.1.20270105.080000"));
+    line.control.nodes.add(swarmd("n3", "0.5.20270105.080000"));
     assertThat(line.shows("node", "ls")).as("Engines have no version of swarmd").doesNotContain("Version");
 
     line.control.nodes.add(swarmd("n4", ""));
     assertThat(line.shows("node", "ls").lines().map(String::strip)).satisfiesExactly(
         titles -> assertThat(titles).endsWith("Manager Status  Version"), _ -> { },
         engine -> assertThat(engine).endsWith("ACTIVE"), engine -> assertThat(engine).endsWith("ACTIVE"),
-        upgraded -> assertThat(upgraded).endsWith(" 0.1.20270105.080000"), old -> assertThat(old).endsWith(" f56c90f0"));
+        upgraded -> assertThat(upgraded).endsWith(" 0.5.20270105.080000"), old -> assertThat(old).endsWith(" 0.3"));
   }
 
   private static Node swarmd(String id, String version) {

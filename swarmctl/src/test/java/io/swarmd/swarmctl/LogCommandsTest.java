@@ -234,7 +234,7 @@ class LogCommandsTest {
     leader.getSpecBuilder().setDesiredRole(NodeRole.MANAGER);
     line.control.nodes.add(leader.setRole(NodeRole.MANAGER).build());
 
-    line.fails("--past needs a newer swarmd on all managers: upgrade vm (f56c90f0) first (if one no longer exists, remove it)",
+    line.fails("--past needs a newer swarmd on all managers: upgrade vm (0.3) first (if one no longer exists, remove it)",
         "service", "logs", "--past", "web");
   }
 }

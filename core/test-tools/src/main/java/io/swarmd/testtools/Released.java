@@ -14,7 +14,7 @@ public final class Released {
 
   private Released() {}
 
-  /** @param release its text is the commit */
+  /** @param release its text is the version */
   public static List<String> lines(Object release, String list) {
     return new String(bytes(release, list + ".txt"), StandardCharsets.UTF_8).lines().toList();
   }
@@ -22,7 +22,7 @@ public final class Released {
   public static byte[] bytes(Object release, String file) {
     try (InputStream recorded = Released.class.getResourceAsStream("/released/" + release + "/" + file)) {
       if (recorded == null) {
-        throw new AssertionError(file + " of release " + release + " is missing: run bin/record-release " + release);
+        throw new AssertionError(file + " of release " + release + " is missing: run bin/record-release with its commit");
       }
       return recorded.readAllBytes();
     } catch (IOException unreadable) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Calls to a leader of today while a manager of the first release follows it. */
 class OlderManagersCallsTest {
 
-  private static final String REFUSED = " needs a newer swarmd on all managers: upgrade m2 (ffbda47) first";
+  private static final String REFUSED = " needs a newer swarmd on all managers: upgrade m2 (0.1) first";
 
   private final ControlFixture control = new ControlFixture();
 

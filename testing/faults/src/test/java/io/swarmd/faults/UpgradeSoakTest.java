@@ -39,7 +39,7 @@ class UpgradeSoakTest {
   @ParameterizedTest
   @MethodSource(Released.EACH)
   void allGuaranteesHoldWhileVersionsWorkTogether(Release release) throws IOException, InterruptedException {
-    BuiltProgram released = ReleasedBuild.program(release, "swarmd");
+    BuiltProgram released = ReleasedBuild.program(release.commit(), "swarmd");
     try (FaultRun run = FaultRun.start("upgrade", MANAGERS, Long.getLong("faults.seed"), released)) {
       BETWEEN.forEach(fault -> fault.missing(run.managers()).ifPresent(missing -> assumeTrue(false, missing)));
       run.check();

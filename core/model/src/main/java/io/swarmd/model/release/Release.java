@@ -11,22 +11,28 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A release of swarmd. Releases are numbered from 1, and a node may report a later one than this program knows.
+ * A release of swarmd. Releases are numbered from 1, and a node may report a later one than this program knows. Users know
+ * release N as version 0.N.
  *
  * @param number a release understands all that those with lower numbers do
  */
 public record Release(int number) implements Comparable<Release> {
 
-  /** The one list of releases, the oldest first. All tests of upgrades run for each; CONTRIBUTING.md says how to add one. */
+  /**
+   * The one list of releases, the oldest first. All tests of upgrades run for each; CONTRIBUTING.md says how to add one. Scripts
+   * read the quoted hashes of this file, so it must contain no others.
+   */
   private static final List<String> COMMITS = List.of(
       "ffbda47",
       "9dca11c",
-      "f56c90f0");
+      "f56c90f0",
+      "bcf103ee");
 
   public static final Release FIRST = new Release(1);
   public static final Release SECOND = new Release(2);
   public static final Release THIRD = new Release(3);
   public static final Release FOURTH = new Release(4);
+  public static final Release FIFTH = new Release(5);
   /** This program. */
   public static final Release CURRENT = new Release(COMMITS.size() + 1);
 
@@ -56,14 +62,23 @@ public record Release(int number) implements Comparable<Release> {
     return of(node).filter(its -> its.isBefore(this)).isPresent();
   }
 
-  /** The version of the node's swarmd, or the commit of a release that reports none. Empty for other nodes. */
+  /** The version of the node's swarmd, which starts with that of its release. Empty for other nodes. */
   public static String versionOf(NodeDescription node) {
-    return !node.getVersion().isEmpty() ? node.getVersion() : of(node).map(Release::toString).orElse("");
+    if (node.getVersion().isEmpty()) {
+      return of(node).map(Release::toString).orElse("");
+    }
+    // Builds of 0.4 report 0.1.DATE.TIME, which users would take for release 0.1.
+    return node.getRelease() == FOURTH.number ? node.getVersion().replaceFirst("^0\\.1\\.", FOURTH + ".") : node.getVersion();
   }
 
-  /** Such as "m2 (9dca11c)", for messages. */
+  /** Such as "m2 (0.2)", for messages. */
   public static String nameWithVersion(Node node) {
     return NodeName.of(node) + " (" + VisibleText.value(versionOf(node.getDescription())) + ")";
+  }
+
+  /** The commit of one of {@link #released}. */
+  public String commit() {
+    return COMMITS.get(number - 1);
   }
 
   public boolean isBefore(Release other) {
@@ -75,9 +90,9 @@ public record Release(int number) implements Comparable<Release> {
     return Integer.compare(number, other.number);
   }
 
-  /** The commit, once it is released. */
+  /** The version, such as 0.4. */
   @Override
   public String toString() {
-    return number >= 1 && number <= COMMITS.size() ? COMMITS.get(number - 1) : "number " + number;
+    return "0." + number;
   }
 }

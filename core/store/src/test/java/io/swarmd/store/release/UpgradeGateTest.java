@@ -124,7 +124,7 @@ class UpgradeGateTest {
         promoted.toBuilder().setSpec(promoted.getSpec().toBuilder().setDesiredRole(NodeRole.MANAGER)).build());
 
     assertThatThrownBy(() -> store.commit(service("swarmd.schedule"))).isInstanceOf(StoreException.class).hasMessage(
-        "label swarmd.schedule of service nightly needs a newer swarmd on all managers: upgrade m2 (ffbda47), w2 (9dca11c) "
+        "label swarmd.schedule of service nightly needs a newer swarmd on all managers: upgrade m2 (0.1), w2 (0.2) "
             + "first (if one no longer exists, remove it)");
     assertThat(store.view().all(Table.SERVICE)).isEmpty();
   }
@@ -137,7 +137,7 @@ class UpgradeGateTest {
     policy.getOidcBuilder().setTrustEmail(true);
     Message trusting = new Policy(policy.build()).toResource(Optional.empty());
 
-    assertThatThrownBy(() -> store.commit(trusting)).hasMessageContainingAll("oidc.trust_email", "upgrade m2 (f56c90f");
+    assertThatThrownBy(() -> store.commit(trusting)).hasMessageContainingAll("oidc.trust_email", "upgrade m2 (0.3)");
     store.commit(manager("m2", Release.CURRENT));
     store.commit(trusting);
     assertThat(refusalAsManager(Release.THIRD)).isPresent();
@@ -184,7 +184,7 @@ class UpgradeGateTest {
     store.commit(manager("m1", Release.CURRENT), service("swarmd.stopped"));
     store.delete(Table.SERVICE, "s");
     assertThat(refusalAsManager(Release.SECOND)).contains("its swarmd is of an older release, and this swarm has used what "
-        + "managers know since release f56c90f0 (label swarmd.stopped of service nightly); upgrade it first");
+        + "managers know since release 0.3 (label swarmd.stopped of service nightly); upgrade it first");
   }
 
   @Test

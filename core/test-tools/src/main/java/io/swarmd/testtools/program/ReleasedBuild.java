@@ -14,20 +14,16 @@ public final class ReleasedBuild {
 
   private ReleasedBuild() {}
 
-  /**
-   * Skips the test if this copy of the repository does not have the commit.
-   *
-   * @param release its text is the commit
-   */
-  public static BuiltProgram program(Object release, String name) throws IOException, InterruptedException {
-    ProcessBuilder command = new ProcessBuilder(Checkout.file("bin/build-release").toString(), release.toString());
+  /** Skips the test if this copy of the repository does not have the commit. */
+  public static BuiltProgram program(String commit, String name) throws IOException, InterruptedException {
+    ProcessBuilder command = new ProcessBuilder(Checkout.file("bin/build-release").toString(), commit);
     // Surefire passes on the path of the local Maven repository.
     command.environment().put("MAVEN_REPOSITORY", System.getProperty("localRepository", ""));
     Process build = command.redirectErrorStream(true).start();
     String said = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
     assumeFalse(build.waitFor() == COMMIT_IS_MISSING, said);
     if (build.exitValue() != 0) {
-      throw new IllegalStateException("release " + release + " cannot be built: " + said);
+      throw new IllegalStateException("release " + commit + " cannot be built: " + said);
     }
     return new BuiltProgram(Path.of(said.lines().toList().getLast()), name);
   }

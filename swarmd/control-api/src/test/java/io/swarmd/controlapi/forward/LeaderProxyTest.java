@@ -21,6 +21,7 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.ControlGrpc;
+import io.swarmd.api.CreateSecretRequest;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.CreateServiceResponse;
 import io.swarmd.api.DispatcherGrpc;
@@ -41,6 +42,7 @@ import io.swarmd.controlapi.forward.LeaderProxy.UnaryRelay;
 import io.swarmd.controlapi.health.HealthService;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.release.Release;
 import io.swarmd.store.Store;
 import io.swarmd.store.Table;
 import io.swarmd.store.fixture.GivenGroup;
@@ -214,8 +216,12 @@ class LeaderProxyTest {
   @Tag("control-3")
   /** The follower's channel to its control socket, while the leader runs the first release. */
   private Channel followerOfTheFirstRelease() {
+    return followerOf(Release.FIRST);
+  }
+
+  private Channel followerOf(Release release) {
     Node.Builder leader = Node.newBuilder().setId(LEADER.nodeId()).setRole(NodeRole.MANAGER);
-    leader.getDescriptionBuilder().setHostname("m1").setCanManage(true);
+    leader.getDescriptionBuilder().setHostname("m1").setCanManage(true).setRelease(release.number());
     followerStore.group().elect(0);
     environment.runDue();
     followerStore.commit(leader.build());
@@ -239,9 +245,21 @@ class LeaderProxyTest {
     environment.runDue();
 
     assertThat(scheduled.exceptionNow()).hasMessageStartingWith("FAILED_PRECONDITION: label swarmd.schedule of service nightly "
-        + "needs a newer swarmd on all managers: upgrade m1 (ffbda47) first");
+        + "needs a newer swarmd on all managers: upgrade m1 (0.1) first");
     assertThat(back.exceptionNow()).hasMessageStartingWith("FAILED_PRECONDITION: a rollback to a numbered version needs");
     assertThat(leaderStore.view().all(Table.SERVICE)).extracting(Table.SERVICE::objectName).containsExactly("plain");
+  }
+
+  @Test
+  void aSecretWithADriverDoesNotReachALeaderOfTheThirdRelease() {
+    serve(LEADER.address(), leaderStore.store());
+    CreateSecretRequest.Builder request = CreateSecretRequest.newBuilder();
+    request.getSpecBuilder().getAnnotationsBuilder().setName("driven");
+    request.getSpecBuilder().getDriverBuilder().setName("vault");
+    Future<?> answer = ControlGrpc.newFutureStub(followerOf(Release.THIRD)).createSecret(request.build());
+    environment.runDue();
+    assertThat(answer.exceptionNow()).hasMessageStartingWith(
+        "FAILED_PRECONDITION: the driver of secret driven needs a newer swarmd on all managers: upgrade m1 (0.3) first");
   }
 
   @Test
@@ -250,7 +268,7 @@ class LeaderProxyTest {
     Future<?> answer = WaitingGrpc.newFutureStub(followerOfTheFirstRelease())
         .explainTasks(ExplainTasksRequest.getDefaultInstance());
     environment.runDue();
-    assertThat(answer.exceptionNow()).hasMessageStartingWith("UNIMPLEMENTED: the leader m1 (ffbda47) cannot do that");
+    assertThat(answer.exceptionNow()).hasMessageStartingWith("UNIMPLEMENTED: the leader m1 (0.1) cannot do that");
   }
 
   @Test

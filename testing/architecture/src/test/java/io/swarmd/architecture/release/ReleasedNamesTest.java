@@ -51,6 +51,25 @@ class ReleasedNamesTest {
                 .findFirst().orElse(Release.CURRENT)));
   }
 
+  @ParameterizedTest
+  @MethodSource(Released.EACH)
+  void theManualListsItsVersionWithItsCommit(Release release) {
+    assertThat(ROOT.resolve("docs/operate/upgrade.md")).content().contains("| " + release + " | `" + release.commit() + "` |");
+    assertThat(ROOT.resolve("CHANGELOG.md")).content().contains("\n## " + release + " - 2");
+  }
+
+  @Test
+  void theMavenVersionIsThatOfAllReleases() throws IOException {
+    assertThat(all("(?m)^  <version>(.*)</version>", Files.readString(ROOT.resolve("pom.xml"))))
+        .containsExactly("0.1.0-SNAPSHOT");
+  }
+
+  @Test
+  void scriptsFindExactlyTheCommitsOfTheReleases() throws IOException {
+    String source = Files.readString(ROOT.resolve("core/model/src/main/java/io/swarmd/model/release/Release.java"));
+    assertThat(all("\"([0-9a-f]{7,40})\"", source)).isEqualTo(Release.released().stream().map(Release::commit).toList());
+  }
+
   private static List<String> all(String pattern, String text) {
     return Pattern.compile(pattern).matcher(text).results().map(found -> found.group(1)).toList();
   }

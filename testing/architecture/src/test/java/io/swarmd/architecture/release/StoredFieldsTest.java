@@ -8,8 +8,18 @@ import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import io.swarmd.api.NetworkAttachment;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.BackupKeys;
+import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.api.v1.DoorKeys;
+import io.swarmd.api.v1.DoorSettings;
+import io.swarmd.api.v1.HostCertificate;
+import io.swarmd.api.v1.PrunedImages;
 import io.swarmd.api.v1.ScheduledCommands;
 import io.swarmd.api.v1.ServiceVersions;
+import io.swarmd.api.v1.SwarmBackupState;
+import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.api.v1.WebhookSettings;
+import io.swarmd.api.v1.WebhookState;
 import io.swarmd.model.release.NewField;
 import io.swarmd.model.release.NewField.Meanwhile;
 import io.swarmd.model.release.Release;
@@ -30,9 +40,21 @@ class StoredFieldsTest {
 
   private static final List<Descriptor> OBJECTS =
       Table.ALL.stream().map(table -> table.defaultInstance().getDescriptorForType()).toList();
-  /** What managers store in resources. */
-  private static final Map<Descriptor, Release> PAYLOADS = Map.of(AccessPolicy.getDescriptor(), Release.THIRD,
-      ScheduledCommands.getDescriptor(), Release.THIRD, ServiceVersions.getDescriptor(), Release.THIRD);
+  /** What managers store in resources and internal secrets. */
+  private static final Map<Descriptor, Release> PAYLOADS = Map.ofEntries(
+      Map.entry(AccessPolicy.getDescriptor(), Release.THIRD),
+      Map.entry(ScheduledCommands.getDescriptor(), Release.THIRD),
+      Map.entry(ServiceVersions.getDescriptor(), Release.THIRD),
+      Map.entry(BackupKeys.getDescriptor(), Release.FOURTH),
+      Map.entry(BackupTarget.getDescriptor(), Release.FOURTH),
+      Map.entry(DoorKeys.getDescriptor(), Release.FOURTH),
+      Map.entry(DoorSettings.getDescriptor(), Release.FOURTH),
+      Map.entry(HostCertificate.getDescriptor(), Release.FOURTH),
+      Map.entry(PrunedImages.getDescriptor(), Release.FOURTH),
+      Map.entry(SwarmBackupState.getDescriptor(), Release.FOURTH),
+      Map.entry(VolumeBackupState.getDescriptor(), Release.FOURTH),
+      Map.entry(WebhookSettings.getDescriptor(), Release.FOURTH),
+      Map.entry(WebhookState.getDescriptor(), Release.FOURTH));
 
   @Test
   void everyStoredFieldSaysFromWhichReleaseItCounts() {

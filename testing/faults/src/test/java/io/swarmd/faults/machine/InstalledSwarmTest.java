@@ -107,7 +107,7 @@ class InstalledSwarmTest {
   @Timeout(1800)
   static void installTheLastRelease() throws IOException, InterruptedException {
     Machine.prepare();
-    Path released = Machine.deb(ReleasedBuild.program(Release.released().getLast(), "swarmd").root(), "released");
+    Path released = Machine.deb(ReleasedBuild.program(Release.released().getLast().commit(), "swarmd").root(), "released");
     today = Machine.deb(Machine.ROOT, "today");
     for (Machine machine : List.of(MANAGER, WORKER, PLAIN)) {
       machine.switchOn();
@@ -179,7 +179,8 @@ class InstalledSwarmTest {
     }));
 
     assertThat(List.of(MANAGER.run(CONTAINERS), WORKER.run(CONTAINERS))).isEqualTo(before);
-    assertThat(MANAGER.run("swarmctl node ls --format wide").lines().skip(2)).hasSize(2).allMatch(row -> row.contains(" 0.1.2"));
+    assertThat(MANAGER.run("swarmctl node ls --format wide").lines().skip(2)).hasSize(2)
+        .allMatch(row -> row.contains(" " + Release.CURRENT + ".2"));
   }
 
   @Test

@@ -118,21 +118,22 @@ class PageInBrowserTest {
 
   @Test
   void aHalfDoneUpgradeNeedsALook() throws IOException {
-    manager.put(running("m1", NodeRole.MANAGER, "0.1.20270105.080000"), running("m2", NodeRole.MANAGER, ""),
+    manager.put(running("m1", NodeRole.MANAGER, "0.5.20270105.080000"), running("m2", NodeRole.MANAGER, ""),
         running("w1", NodeRole.WORKER, "0.1.20261230.235959"));
     open("");
-    shows("m2, w1 still run 0.1.20261230.235959 or f56c90f0: the upgrade to 0.1.20270105.080000 is half done; new features wait");
+    shows("m2, w1 still run 0.4.20261230.235959 or 0.3: the upgrade to 0.5.20270105.080000 is half done; new features wait");
     browser.picture(PICTURES.resolve("upgrade.png"), true);
-    manager.put(running("m2", NodeRole.MANAGER, "0.1.20270105.080000"), running("w1", NodeRole.WORKER, "0.1.20270105.080000"));
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(browser.text()).doesNotContain("half done", "0.1.2027"));
+    manager.put(running("m2", NodeRole.MANAGER, "0.5.20270105.080000"), running("w1", NodeRole.WORKER, "0.5.20270105.080000"));
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(browser.text()).doesNotContain("half done", "0.5.2027"));
     open("#/node/w1");
-    shows("Version of swarmd", "0.1.20270105.080000");
+    shows("Version of swarmd", "0.5.20270105.080000");
   }
 
   /** @param version empty for the last release that reports none */
   private static Node running(String name, NodeRole role, String version) {
     Node.Builder node = TestObjects.node(name, role).toBuilder();
-    node.getDescriptionBuilder().setCanManage(true).setKnowsTeams(true).setVersion(version).setRelease(version.isEmpty() ? 0 : 4);
+    node.getDescriptionBuilder().setCanManage(true).setKnowsTeams(true).setVersion(version)
+        .setRelease(version.isEmpty() ? 0 : version.startsWith("0.5.") ? 5 : 4);
     return node.build();
   }
 

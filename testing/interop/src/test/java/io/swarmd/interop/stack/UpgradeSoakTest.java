@@ -115,7 +115,7 @@ class UpgradeSoakTest {
   @ParameterizedTest
   @MethodSource(Released.EACH)
   void tasksKeepRunningDuringTheUpgrade(Release release) throws IOException, InterruptedException {
-    BuiltProgram released = ReleasedBuild.program(release, "swarmd");
+    BuiltProgram released = ReleasedBuild.program(release.commit(), "swarmd");
     Swarmd first = node(released, "m1", "--autolock");
     swarm().awaitReady("m1");
     // As the manual says for slow machines.

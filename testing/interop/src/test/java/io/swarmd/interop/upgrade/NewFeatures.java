@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Asks for everything that the first release does not have. A release that adds a feature adds it here. */
@@ -69,6 +71,8 @@ final class NewFeatures {
           .map(command -> new Feature(Release.FOURTH, command))).toList();
 
   private final Path folder;
+  /** What "cluster backup-keys" printed, for each round that could use the features of 0.4. */
+  private final Map<Integer, String> backupKeys = new TreeMap<>();
   private int round;
 
   NewFeatures(Path folder) throws IOException {
@@ -99,6 +103,21 @@ final class NewFeatures {
             .contains("m1").containsAnyOf("needs a newer swarmd", "earlier release", "older release"));
       }
     }
+    if (!oldest.isBefore(Release.FOURTH)) {
+      backupKeys.put(round, run(swarm, "cluster backup-keys").orFail());
+    }
+  }
+
+  /** The routes, volume homes and restore key are still there, whichever release the leader had that stored them. */
+  void assertAllRoundsAreKept(Swarm swarm) {
+    String routes = run(swarm, "route ls").orFail();
+    String volumes = run(swarm, "volume ls").orFail();
+    String keys = run(swarm, "cluster backup-keys").orFail();
+    assertThat(backupKeys).isNotEmpty().allSatisfy((number, earlierKeys) -> {
+      assertThat(routes).containsPattern("r" + number + "\\.test +routed" + number);
+      assertThat(volumes).containsPattern("local" + number + " .*m1");
+      assertThat(keys).contains("SWMKEY").isEqualTo(earlierKeys);
+    });
   }
 
   /** Empty for a command that needs what the one before it has made. */

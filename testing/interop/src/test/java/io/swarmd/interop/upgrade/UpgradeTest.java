@@ -34,6 +34,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -110,7 +111,7 @@ class UpgradeTest {
 
   private void upgradeFrom(Release from) throws IOException, InterruptedException {
     release = from;
-    released = ReleasedBuild.program(release, "swarmd");
+    released = ReleasedBuild.program(release.commit(), "swarmd");
     begin();
     NewFeatures features = new NewFeatures(folder.path());
     Machine client = lan.machine("client");
@@ -126,7 +127,8 @@ class UpgradeTest {
       lead("m3");
       features.askAll(swarm("m3"), release);
       swarm("m3").swarmctl().shows("service", "rollback", features.last("used"), "--to", "1");
-      assertThat(swarm("m3").swarmctl().shows("node", "ls")).containsPattern("m1 .* " + release).containsPattern("m3 .* 0\\.");
+      assertThat(swarm("m3").swarmctl().shows("node", "ls")).containsPattern("m1 .* " + Pattern.quote(release.toString()))
+          .containsPattern("m3 .* " + Pattern.quote(Release.CURRENT + "."));
 
       upgrade("m2");
       lead("m1");
@@ -141,6 +143,7 @@ class UpgradeTest {
       WORKERS.forEach(this::upgrade);
       assertThat(swarm("m1").swarmctl().shows("node", "ls")).doesNotContain("Version");
       swarm("m1").awaitRunning(features.last("green"), 2);
+      features.assertAllRoundsAreKept(swarm("m1"));
       load.listen();
       nothingWasLost(load.end());
     }
@@ -185,7 +188,14 @@ class UpgradeTest {
     if (!release.equals(Release.FIRST)) {
       all.add("--live-restore");
     }
+    if (!release.isBefore(Release.FOURTH)) {
+      all.addAll(List.of(secretDrivers()));
+    }
     nodes.put(name, new Swarmd(released, machine, lan.address(machine), folder.path().resolve(name), all.toArray(String[]::new)));
+  }
+
+  private String[] secretDrivers() {
+    return new String[] {"--secret-driver-dir", folder.path().toString()};
   }
 
   private void join(String name, String token) {
@@ -209,7 +219,7 @@ class UpgradeTest {
     } else {
       node.stop();
     }
-    node.upgrade("--secret-driver-dir", folder.path().toString());
+    node.upgrade(release.isBefore(Release.FOURTH) ? secretDrivers() : new String[0]);
     Restarts.start(List.of(node));
     awaitAllFollow();
   }
