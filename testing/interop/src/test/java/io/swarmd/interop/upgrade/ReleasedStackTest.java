@@ -1,0 +1,223 @@
+package io.swarmd.interop.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.Message;
+import io.swarmd.api.Node;
+import io.swarmd.api.Resource;
+import io.swarmd.api.Secret;
+import io.swarmd.api.Service;
+import io.swarmd.api.v1.BackupPlace;
+import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.api.v1.DoorKeys;
+import io.swarmd.api.v1.DoorSettings;
+import io.swarmd.api.v1.HostCertificate;
+import io.swarmd.api.v1.VolumeBackupPlan;
+import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.api.v1.WebhookSettings;
+import io.swarmd.api.v1.WebhookState;
+import io.swarmd.identity.file.CertificateFiles;
+import io.swarmd.identity.lock.UnlockKey;
+import io.swarmd.interop.Swarm;
+import io.swarmd.interop.Swarmctl;
+import io.swarmd.interop.Swarmd;
+import io.swarmd.model.backup.SwarmBackupRecord;
+import io.swarmd.model.backup.TargetSecrets;
+import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.problem.Webhook;
+import io.swarmd.model.release.Release;
+import io.swarmd.model.route.DoorSecrets;
+import io.swarmd.model.route.Route;
+import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.raftstore.StoppedManager;
+import io.swarmd.raftstore.backup.BackupFile;
+import io.swarmd.raftstore.sealing.KeyRing;
+import io.swarmd.raftstore.sealing.StoredKeyRing;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.testtools.Released;
+import io.swarmd.testtools.Tools;
+import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.engine.Output;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Routes, volume homes, backups and the webhook of each release are still read. {@code bin/record-stack} created them with the
+ * release's programs. Their readers return defaults for data that they cannot parse, so the values are asserted.
+ */
+@Timeout(600)
+class ReleasedStackTest {
+
+  @TempDir
+  private Path directory;
+  private List<Message> objects;
+
+  static List<Release> releases() {
+    return Release.released().stream().filter(release -> !release.isBefore(Release.FOURTH)).toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void theStateDirectoryHasEverything(Release release) throws IOException, GeneralSecurityException {
+    unpack(release);
+    KeyRing keys = new StoredKeyRing(new CertificateFiles(directory.resolve("state/certificates"))).load().orElseThrow();
+    StoreView state = StoppedManager.in(directory.resolve("state/raft"), keys).objects();
+    objects = Table.ALL.stream().<Message>flatMap(table -> state.all(table).stream()).toList();
+    assertContents(release);
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void theSwarmBackupHasEverything(Release release) throws IOException, GeneralSecurityException {
+    unpack(release);
+    objects = BackupFile.read(directory.resolve("backup"), UnlockKey.parse(text("restore-key").strip())).objects().stream()
+        .map(stored -> stored.object()).toList();
+    assertContents(release);
+  }
+
+  /** The Engine is new, so the files can only come from the repository. The machine has no network for the webhook to use. */
+  @ParameterizedTest
+  @MethodSource("releases")
+  void theUpgradedManagerListsAndRestoresVolumeBackups(Release release) throws IOException {
+    Machine.needPrograms();
+    Tools.need("restic");
+    unpack(release);
+    try (Machine machine = Machine.start("m1", directory)) {
+      machine.run("mount", "--bind", directory.toString(), "/var/backups").orFail();
+      try (Engine engine = new Engine(machine, directory.resolve("engine"));
+          Swarmd manager = new Swarmd(machine, "127.0.0.1", directory, "--engine-addr", engine.address(),
+              "--data-path-addr", "none", "--election-tick", "50")) {
+        awaitUpgraded(manager);
+        Swarmctl swarmctl = manager.swarm().swarmctl();
+        assertThat(swarmctl.shows("route", "ls", "--format", "{{.Route}} {{.Service}} {{.Target}}").lines())
+            .containsExactlyInAnyOrder("shop.test/api shop_web port 3000", "own.test shop_web port 80");
+        assertThat(restore(swarmctl, "shop_rows")).endsWith("\none row");
+        assertThat(restore(swarmctl, "shop_files")).contains("volume shop_files on m1 has the files of");
+
+        String files = engine.docker("volume", "inspect", "--format", "{{.Mountpoint}}", "shop_files").orFail();
+        assertThat(machine.run("find", files, "-printf", "/%P %M %U:%G\\n").orFail().lines()).containsExactlyInAnyOrder(
+            "/ drwxr-x--- 1234:5678", "/notes drwxr-x--- 1234:5678", "/notes/first -rw-r----- 1234:5678",
+            "/latest lrwxrwxrwx 1234:5678");
+        assertThat(machine.run("cat", files + "/latest").orFail()).isEqualTo("one note");
+      }
+    }
+  }
+
+  /** The recorded state already lists the node as ready. */
+  private static void awaitUpgraded(Swarmd manager) {
+    await("m1 has registered").atMost(Swarm.PATIENCE).ignoreExceptions().until(() -> manager.swarm().ready("m1")
+        .flatMap(node -> Release.of(node.getDescription())), Optional.of(Release.CURRENT)::equals);
+  }
+
+  private String restore(Swarmctl swarmctl, String volume) throws IOException {
+    String snapshot = text(volume + ".snapshot").strip();
+    assertThat(swarmctl.shows("volume", "backups", "-q", volume).lines()).contains(snapshot);
+    return swarmctl.shows("volume", "restore", "--force", "--at", snapshot, volume);
+  }
+
+  private void assertContents(Release release) throws IOException, GeneralSecurityException {
+    Node node = all(Node.class).findFirst().orElseThrow();
+    assertThat(Release.versionOf(node.getDescription())).startsWith(release + ".2");
+    assertThat(all(Resource.class).flatMap(stored -> VolumeHome.of(stored).stream()))
+        .extracting(VolumeHome::name, VolumeHome::nodeId, VolumeHome::nodeName)
+        .containsExactlyInAnyOrder(tuple("shop_files", node.getId(), "m1"), tuple("shop_rows", node.getId(), "m1"));
+    assertRoutes();
+    assertWebhook();
+    assertSwarmBackups(node);
+    assertVolumeBackup(node, "shop_files", "live");
+    assertVolumeBackup(node, "shop_rows", "cat /rows/all");
+  }
+
+  private void assertRoutes() throws IOException, GeneralSecurityException {
+    assertThat(all(Service.class).map(service -> service.getSpec().getAnnotations().getLabelsOrDefault(Route.LABEL, "")))
+        .contains("shop.test:3000/api strip, own.test cert=own-certificate");
+    assertThat(all(Secret.class).filter(secret -> Table.SECRET.objectName(secret).equals("own-certificate"))
+        .map(secret -> secret.getSpec().getData().toStringUtf8())).containsExactly(text("certificate.pem") + text("key.pem"));
+    assertThat(DoorSecrets.settings(secret(DoorSecrets.SETTINGS))).isEqualTo(DoorSettings.newBuilder()
+        .setAcmeUrl("https://127.0.0.1:14000/dir").setAcmeEmail("admin@shop.test").addTrustedProxies("192.0.2.0/24").build());
+
+    DoorKeys keys = DoorSecrets.keys(secret(DoorSecrets.KEYS));
+    HostCertificate host = DoorSecrets.certificate(secret(DoorSecrets.idOf("shop.test")));
+    assertThat(keys.getLocalCa()).isEqualToIgnoringWhitespace(text("route-ca.pem"));
+    assertThat(host.getHost()).isEqualTo("shop.test");
+    assertThat(List.of(keys.getAccountKey(), keys.getLocalCaKey(), host.getIssued().getPem()))
+        .allMatch(pem -> pem.contains("PRIVATE KEY-----"));
+    // Checks the signature and not the dates: a running leader renews this certificate.
+    certificate(host.getIssued().getPem()).verify(certificate(keys.getLocalCa()).getPublicKey());
+  }
+
+  private void assertWebhook() throws IOException {
+    assertThat(Webhook.settings(secret(Webhook.SETTINGS))).isEqualTo(WebhookSettings.newBuilder().setName("recorded")
+        .setUrl("https://127.0.0.1:8443/hook/token").setCa(text("certificate.pem")).build());
+    WebhookState state = Webhook.state(secret(Webhook.STATE));
+    assertThat(state.getOpenList()).extracting(Webhook::subject).contains("service stuck");
+    assertThat(state.getPendingList()).extracting(notice -> Webhook.subject(notice.getProblem())).contains("service stuck");
+  }
+
+  private void assertSwarmBackups(Node node) throws IOException {
+    assertThat(all(Secret.class).flatMap(stored -> TargetSecrets.of(stored).stream())).containsExactly(BackupTarget.newBuilder()
+        .setName("attic").setRepository("node:m1:/var/backups/repository").setPassword("recorded-password")
+        .setNodeId(node.getId()).build());
+    List<BackupPlace> places = SwarmBackupRecord.read(resource(SwarmBackupRecord.ID)).getPlacesList();
+    assertThat(places).allMatch(place -> place.getBackupsCount() > 0 && place.getError().isEmpty())
+        .extracting(SwarmBackupRecord::describe).containsExactly("manager m1", "target attic");
+
+    String key = SwarmBackupRecord.key(secret(SwarmBackupRecord.KEY_ID));
+    assertThat(text("backup-keys")).contains(key);
+    Path automatic = directory.resolve("state/backups").resolve(places.getFirst().getBackups(0).getName());
+    assertThat(BackupFile.read(automatic, UnlockKey.parse(key)).objects().stream().map(stored -> stored.object()))
+        .contains(secret(TargetSecrets.id("attic")).orElseThrow());
+  }
+
+  private void assertVolumeBackup(Node node, String volume, String how) {
+    VolumeBackupState state = resource(VolumeBackup.id(volume)).flatMap(VolumeBackup::of).orElseThrow();
+    assertThat(state.getPlan()).isEqualTo(state.getLastBackup().getPlan())
+        .isEqualTo(VolumeBackupPlan.newBuilder().setSchedule("0 0 29 2 *").setTarget("attic").setKeep("10").setHow(how).build());
+    assertThat(state.getLastBackup().getNodeId()).isEqualTo(node.getId());
+    assertThat(state.getLastBackup().getError()).isEmpty();
+    assertThat(state.getSaved().getSeconds()).isPositive()
+        .isBetween(state.getLastBackup().getBegan().getSeconds(), state.getLastBackup().getEnded().getSeconds());
+  }
+
+  private static Certificate certificate(String pem) throws GeneralSecurityException {
+    return CertificateFactory.getInstance("X.509").generateCertificate(
+        new ByteArrayInputStream(pem.substring(pem.indexOf("-----BEGIN CERTIFICATE")).getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private <T> Stream<T> all(Class<T> type) {
+    return objects.stream().filter(type::isInstance).map(type::cast);
+  }
+
+  private Optional<Secret> secret(String id) {
+    return all(Secret.class).filter(secret -> secret.getId().equals(id)).findFirst();
+  }
+
+  private Optional<Resource> resource(String id) {
+    return all(Resource.class).filter(resource -> resource.getId().equals(id)).findFirst();
+  }
+
+  private void unpack(Release release) {
+    Output.of(new ProcessBuilder("tar", "-xz", "-C", directory.toString()), Released.bytes(release, "stack.tgz")).orFail();
+  }
+
+  private String text(String file) throws IOException {
+    return Files.readString(directory.resolve(file));
+  }
+}
