@@ -49,19 +49,23 @@ class StartUpCache {
         workers.start("w" + number, "--join-addr", founder.address(), "--join-token", tokens.getWorker());
       }
       SampleWork work = new SampleWork(founder);
-      work.dockerCommands(docker, 150);
-      work.joins(10, tokens.getWorker(), base);
-      work.services(2000, 1);
-      work.services(4000, 16);
-      work.tasks(1000);
-      work.tasks(1000);
+      work.dockerCommands(docker, times(150));
+      work.joins(times(10), tokens.getWorker(), base);
+      work.services(times(2000), 1);
+      work.services(times(4000), 16);
+      work.tasks(times(1000));
+      work.tasks(times(1000));
       joining.start("--join-addr", founder.address(), "--join-token", tokens.getManager());
       await().atMost(PATIENCE).until(() -> managers(founder) == 2);
-      work.services(500, 16);
+      work.services(times(500), 16);
       elect(founder, joining);
       assertThat(founder.end()).as("see rehearsal.log in target/start").isZero();
     }
     PROGRAM.keepInPieces(jar);
+  }
+
+  private static int times(int inFullTraining) {
+    return BuiltProgram.CLASSES_ONLY ? Math.ceilDiv(inFullTraining, 30) : inFullTraining;
   }
 
   /** Without the other manager there is no majority; once it is back, the two hold an election. */

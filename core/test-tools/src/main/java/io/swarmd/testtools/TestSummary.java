@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,9 +27,6 @@ public final class TestSummary {
   /** How a skipped test's reason begins when the machine lacks programs. */
   static final String NEEDS = "needs ";
 
-  /** Of a condition it stands alone; of a running test it follows the exception's name and precedes its stack. */
-  private static final Pattern REASON = Pattern.compile("(?:\\S+: )?" + NEEDS + "(.+)");
-
   /** A class of the quick run that takes longer is named, so that the run stays quick. */
   private static final double SLOW_SECONDS = 5;
 
@@ -38,16 +35,32 @@ public final class TestSummary {
   private int skipped;
   private final TreeSet<String> missing = new TreeSet<>();
   private final TreeMap<String, Double> quickSeconds = new TreeMap<>();
+  private final TreeSet<String> failures = new TreeSet<>();
+  private final Predicate<String> maySkip;
 
-  private TestSummary() {}
-
-  /** Takes the folder of the modules, and optionally since when reports count: older ones are of other runs. */
-  public static void main(String[] arguments) throws Exception {
-    System.out.println(of(Path.of(arguments[0]), arguments.length > 1 ? Instant.parse(arguments[1]) : Instant.MIN));
+  private TestSummary(Predicate<String> maySkip) {
+    this.maySkip = maySkip;
   }
 
-  static String of(Path modules, Instant since) throws IOException, ParserConfigurationException, SAXException {
-    TestSummary summary = new TestSummary();
+  /**
+   * Takes the directory of the modules. Optionally takes since when reports count, as older ones are of other runs, and then a
+   * file of {@link #allowedSkips}.
+   */
+  public static void main(String[] arguments) throws Exception {
+    Instant since = arguments.length > 1 ? Instant.parse(arguments[1]) : Instant.MIN;
+    Predicate<String> maySkip = arguments.length > 2 ? allowedSkips(Files.readAllLines(Path.of(arguments[2]))) : _ -> true;
+    System.out.println(of(Path.of(arguments[0]), since, maySkip));
+  }
+
+  /** Each line is a comment, or a regular expression for {@code Class: reason}. Other skipped tests count as failed. */
+  static Predicate<String> allowedSkips(List<String> lines) {
+    return lines.stream().map(String::strip).filter(line -> !line.isEmpty() && !line.startsWith("#"))
+        .map(line -> Pattern.compile(line).asMatchPredicate()).reduce(_ -> false, Predicate::or);
+  }
+
+  static String of(Path modules, Instant since, Predicate<String> maySkip)
+      throws IOException, ParserConfigurationException, SAXException {
+    TestSummary summary = new TestSummary(maySkip);
     DocumentBuilder parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
     try (Stream<Path> folders = Files.walk(modules, 3)) {
       for (Path folder : folders.map(module -> module.resolve("target/surefire-reports")).filter(Files::isDirectory)
@@ -68,20 +81,35 @@ public final class TestSummary {
   private void add(Element report, boolean quick) {
     for (Element test : elements(report, "testcase")) {
       run++;
+      // With classes that run in parallel, a report also has tests of other classes.
+      String testClass = test.getAttribute("classname").replaceAll(".*\\.|\\(.*", "");
       if (!elements(test, "failure").isEmpty() || !elements(test, "error").isEmpty()) {
         failed++;
+        failures.add("failed: " + testClass + "." + test.getAttribute("name"));
       }
-      for (Element skip : elements(test, "skipped")) {
-        skipped++;
-        Matcher reason = REASON.matcher(skip.getAttribute("message") + skip.getTextContent());
-        if (reason.lookingAt()) {
-          missing.addAll(List.of(reason.group(1).split(", ")));
-        }
-      }
+      elements(test, "skipped").forEach(skip -> addSkip(testClass, reason(skip)));
       if (quick && test.hasAttribute("time")) {
         quickSeconds.merge(report.getAttribute("name"), Double.parseDouble(test.getAttribute("time")), Double::sum);
       }
     }
+  }
+
+  private void addSkip(String testClass, String reason) {
+    if (!maySkip.test(testClass + ": " + reason)) {
+      failed++;
+      failures.add("must not be skipped: " + testClass + ": " + reason);
+      return;
+    }
+    skipped++;
+    if (reason.startsWith(NEEDS)) {
+      missing.addAll(List.of(reason.substring(NEEDS.length()).split(", ")));
+    }
+  }
+
+  /** A condition's reason stands alone. That of a running test follows the exception's name and precedes its stack. */
+  private static String reason(Element skip) {
+    String text = (skip.getAttribute("message") + "\n" + skip.getTextContent()).strip();
+    return text.lines().findFirst().orElse("").replaceFirst("^(\\S+Exception: )?(Assumption failed: )?", "");
   }
 
   private static List<Element> elements(Element parent, String name) {
@@ -98,6 +126,7 @@ public final class TestSummary {
     if (!slow.isEmpty()) {
       text.append("slow: ").append(slow).append('\n');
     }
+    failures.forEach(failure -> text.append(failure).append('\n'));
     text.append("%d passed, %d failed, %d skipped".formatted(run - failed - skipped, failed, skipped));
     return missing.isEmpty() ? text.toString()
         : text.append(" (more tests run with: ").append(String.join(", ", missing)).append(')').toString();

@@ -18,6 +18,11 @@ public final class Waits {
 
   private Waits() {}
 
+  /** The pause after this many attempts, where each starts a program and so takes CPU time from what it waits for. */
+  public static Duration backOff(int attempts) {
+    return Duration.ofMillis(Math.min(50 + 50L * attempts, 500));
+  }
+
   /** Begins a wait that lasts {@link #PATIENCE} at most. Awaitility's own ends after 10 s. */
   public static ConditionFactory await() {
     return Awaitility.await().atMost(PATIENCE);

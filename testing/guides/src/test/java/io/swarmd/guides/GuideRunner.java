@@ -1,5 +1,6 @@
 package io.swarmd.guides;
 
+import io.swarmd.testtools.Waits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ final class GuideRunner {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   /** Output that is written into a page must have been the same for this long. */
   private static final Duration SETTLED = Duration.ofSeconds(15);
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
   /** The swarm itself changed the object between the read and the write of a command. The reader has to repeat it. */
   private static final Pattern COLLISION =
       Pattern.compile("^Error: .*somebody changed it at the same time|update out of sequence");
@@ -153,8 +153,8 @@ final class GuideRunner {
       throws IOException {
     long begun = System.nanoTime();
     List<String> lines = lines(machines.run(machine, command));
-    while (!awaited.test(lines) && System.nanoTime() - begun < patience.toNanos()) {
-      LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+    for (int attempts = 1; !awaited.test(lines) && System.nanoTime() - begun < patience.toNanos(); attempts++) {
+      LockSupport.parkNanos(Waits.backOff(attempts).toNanos());
       lines = lines(machines.run(machine, command));
     }
     return lines;

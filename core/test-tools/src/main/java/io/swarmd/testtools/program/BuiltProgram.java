@@ -20,6 +20,9 @@ import java.util.Locale;
  */
 public record BuiltProgram(Path root, String name, String options) {
 
+  /** Whether start-up caches are only for tests. These run without the optimizing compiler, so training it would be wasted. */
+  public static final boolean CLASSES_ONLY = Boolean.getBoolean("start-up-cache.classes-only");
+
   /** Limits its use of memory, because many programs share the machine with the tests. They share its disk too. */
   private static final String SMALL = "-XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xmx256m -Dswarmd.disk.never-nearly-full=true";
   /**
@@ -58,7 +61,7 @@ public record BuiltProgram(Path root, String name, String options) {
     NativeCode.unpack(jar.resolveSibling("lib"));
     Path start = Files.createDirectories(jar.resolveSibling("start"));
     List<String> command = new ArrayList<>(List.of(java(), "@" + root.resolve("bin").resolve(name + ".options")));
-    command.addAll(EARLY_THRESHOLDS);
+    command.addAll(CLASSES_ONLY ? List.of("-XX:TieredStopAtLevel=1", "-XX:-AOTRecordTraining") : EARLY_THRESHOLDS);
     command.addAll(List.of("-Djava.library.path=" + jar.resolveSibling("lib"),
         "-XX:AOTCacheOutput=" + start.resolve("new.aot"), "-cp", jar.toString(), main));
     command.addAll(arguments);

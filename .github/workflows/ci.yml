@@ -1,0 +1,61 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    # .ci/run needs root on Debian. Its tests create namespaces and loop devices, and run Docker Engines whose data in /tmp
+    # cannot be on the container's overlay file system.
+    container:
+      image: debian:12
+      options: --privileged --init --cgroupns=host
+      volumes:
+        - /dev:/dev
+        - /tmp
+        - /var/tmp
+    steps:
+      - name: Install what the actions need
+        run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git zstd
+      - uses: actions/checkout@v5
+        with:
+          # Lint and the upgrade tests read the releases from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - uses: actions/cache@v4
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ hashFiles('**/pom.xml') }}
+          restore-keys: maven-
+      - name: Run the README's commands, lint and all tests
+        run: |
+          # Maven takes the home directory from /etc/passwd, and the runner sets another one.
+          export HOME=/root
+          git config --global --add safe.directory "$PWD"
+          .ci/run
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: test-reports
+          path: |
+            **/target/surefire-reports
+            **/target/test.log
