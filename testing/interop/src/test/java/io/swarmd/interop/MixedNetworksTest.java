@@ -9,11 +9,15 @@ import io.swarmd.api.PortConfig.PublishMode;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.testtools.engine.Machine;
 import io.swarmd.testtools.engine.Output;
+import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,19 +25,25 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** One network with tasks on {@code swarmd} nodes and on Docker Engines. No manager shares its machine with an Engine. */
+/** Networks with tasks on {@code swarmd} nodes and on Docker Engines. No manager shares its machine with an Engine. */
 @Timeout(400)
 class MixedNetworksTest {
 
   private static final List<String> OURS = List.of("s1", "s2");
   private static final List<String> ENGINES = List.of("e1", "e2");
+  /** Not the default port for overlay traffic, which {@link GossipRelayFailoverTest} uses. */
+  private static final int PORT = 4790;
+  private static final String USUAL_PORT = ":12B5 ";
+  /** Has room for three tasks, the gateway and the addresses of two Engines. */
+  private static final String SMALL = "10.12.0.0/29";
 
   private static MixedSwarm mixed;
 
   @BeforeAll
   static void start() throws IOException {
     Machine.needPrograms();
-    mixed = MixedSwarm.start(1, OURS.size(), ENGINES.size());
+    mixed = MixedSwarm.start(new BuiltProgram("swarmd"), 1, OURS.size(), ENGINES.size(),
+        "--data-path-port", Integer.toString(PORT));
   }
 
   @AfterAll
@@ -117,5 +127,41 @@ class MixedNetworksTest {
       });
       assertThat(answered).containsExactlyInAnyOrderElementsOf(mixed.names());
     }
+  }
+
+  @Test
+  @Tag("gossip-30")
+  void tasksInAllSubnetsReachEachOtherByAnotherPort() {
+    String network = mixed.network("split", SMALL, "10.10.0.0/24");
+    Map<String, String> places = new HashMap<>();
+    for (String service : List.of("web", "shop")) {
+      mixed.swarm().create(MixedSwarm.serving(service, network).build());
+      mixed.awaitEverywhere(service);
+      mixed.names().forEach(name -> places.put(MixedSwarm.address(mixed.task(service, name)), name));
+    }
+    assertThat(places.keySet()).as("some in each subnet").anyMatch(address -> address.startsWith("10.12."))
+        .anyMatch(address -> address.startsWith("10.10."));
+    mixed.names().stream().filter(name -> name.startsWith("e")).forEach(name -> routeBetweenSubnets(name, network));
+
+    for (String service : List.of("web", "shop")) {
+      for (String from : mixed.names()) {
+        await(service + " on " + from + " reaches all").atMost(Swarm.PATIENCE).untilAsserted(() ->
+            assertThat(mixed.replies(service, from, mixed.task(service, from).getId(), List.copyOf(places.keySet())).entrySet()
+                .stream().collect(Collectors.toMap(Map.Entry::getKey, reply -> reply.getValue().name()))).isEqualTo(places));
+      }
+    }
+    for (String name : mixed.names()) {
+      assertThat(mixed.machine(name).run("cat", "/proc/net/udp").text())
+          .contains(":%04X ".formatted(PORT)).doesNotContain(USUAL_PORT);
+    }
+  }
+
+  /**
+   * Enables routing between the subnets of a network. Docker Engine relies on the kernel's default, which is taken from the
+   * machine's first network namespace. The Engines of this test run in other namespaces.
+   */
+  private static void routeBetweenSubnets(String engine, String network) {
+    String namespace = mixed.engine(engine).namespaces().resolve("1-" + network.substring(0, 10)).toString();
+    mixed.machine(engine).run("nsenter", "--net=" + namespace, "bash", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward").orFail();
   }
 }

@@ -8,7 +8,6 @@ import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.testtools.engine.Engine;
-import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,22 +17,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
-/**
- * Images that were built on one node run on all, without a registry. If {@code OTHER_ENGINE} names a later Engine, it runs on two
- * of the machines, once with the containerd image store.
- */
+/** Images that were built on one node run on all, without a registry. */
 @Timeout(600)
+@ExtendWith(SharedEngines.class)
+@ResourceLock(SharedEngines.LOCK)
 class ImagesBetweenNodesTest {
 
-  private static final int MACHINES = 3;
+  private static final int MACHINES = SharedEngines.MACHINES;
 
   private static MachineSwarm machines;
   private static Engines engines;
@@ -41,27 +40,10 @@ class ImagesBetweenNodesTest {
   private static int builds;
 
   @BeforeAll
-  static void start() throws IOException {
-    Machine.needPrograms();
-    engines = new Engines(ImagesBetweenNodesTest::program);
-    machines = MachineSwarm.start(1, MACHINES, engines);
+  static void start(SharedEngines.Cluster cluster) {
+    engines = cluster.engines();
+    machines = cluster.machines();
     manager = machines.leader();
-  }
-
-  private static List<String> program(String machine) {
-    return switch (machine.charAt(machine.length() - 1)) {
-      case '1' -> List.of("dockerd");
-      case '2' -> Engine.program("--storage-driver", "overlay2");
-      default -> System.getenv("OTHER_ENGINE") == null ? List.of("dockerd")
-          : Engine.program("--feature", "containerd-snapshotter=true");
-    };
-  }
-
-  @AfterAll
-  static void stop() throws IOException {
-    if (machines != null) {
-      machines.close();
-    }
   }
 
   @AfterEach

@@ -5,19 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.testtools.engine.Engine;
-import io.swarmd.testtools.engine.Machine;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** One worker has an image, and the other gets it: from that one itself if it can, else through the manager. */
 @Timeout(600)
+@ExtendWith(SharedEngines.class)
+@ResourceLock(SharedEngines.LOCK)
 class ImagesPastManagersTest {
 
   private static final long BYTES = 30_000_000;
@@ -29,20 +30,12 @@ class ImagesPastManagersTest {
   private static Swarmd reader;
 
   @BeforeAll
-  static void start() throws IOException {
-    Machine.needPrograms();
-    engines = new Engines(machine -> Engine.program());
-    machines = MachineSwarm.start(1, 3, engines);
+  static void start(SharedEngines.Cluster cluster) {
+    engines = cluster.engines();
+    machines = cluster.machines();
     manager = machines.nodes().get(0);
     source = machines.nodes().get(1);
     reader = machines.nodes().get(2);
-  }
-
-  @AfterAll
-  static void stop() throws IOException {
-    if (machines != null) {
-      machines.close();
-    }
   }
 
   /** Adds a layer to an image on the first worker and has both workers run it. */

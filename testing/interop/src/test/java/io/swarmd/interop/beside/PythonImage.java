@@ -25,7 +25,8 @@ final class PythonImage {
       done
       ln -s bash usr/bin/sh
       modules=$(python3 -c 'import os; print(os.path.dirname(os.__file__))')
-      tar -C / --exclude=test --exclude=idlelib --exclude=__pycache__ -c "${modules#/}" | tar -x
+      # With __pycache__, or each container would compile the modules that it imports.
+      tar -C / --exclude={test,idlelib,'config-*',lib2to3,pydoc_data,distutils,unittest} -c "${modules#/}" | tar -x
       echo 'hosts: files dns' > etc/nsswitch.conf
       echo 'root:x:0:0::/:/bin/sh' > etc/passwd
       tar -c .

@@ -23,12 +23,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Images of a registry that three nodes and a Docker Engine without swarmd use. */
 @Timeout(600)
+@ExtendWith(SharedEngines.class)
+@ResourceLock(SharedEngines.LOCK)
 class RegistryImagesTest {
 
-  private static final int MACHINES = 3;
+  private static final int MACHINES = SharedEngines.MACHINES;
 
   private static MachineSwarm machines;
   private static Engines engines;
@@ -38,29 +42,24 @@ class RegistryImagesTest {
   private static int logins;
 
   @BeforeAll
-  static void start() throws IOException {
-    Machine.needPrograms();
-    // The client is the first machine of the network.
-    List<String> program = Engine.program("--insecure-registry", "198.51.100.0/24");
-    engines = new Engines(machine -> program);
-    machines = MachineSwarm.start(1, MACHINES, engines);
+  static void start(SharedEngines.Cluster cluster) throws IOException {
+    engines = cluster.engines();
+    machines = cluster.machines();
     manager = machines.leader();
     registry = TestRegistry.start(
         machines.client(), machines.ipv4(machines.client()), machines.folder().resolve("registry"));
     Machine machine = machines.lan().machine("stock");
-    stock = new Engine(machine, machines.folder().resolve("stock"), program);
+    stock = new Engine(machine, machines.folder().resolve("stock"), Engine.program(SharedEngines.ALLOW_TEST_REGISTRY));
     Commands.joinedOrJoining(stock.join(manager.docker("swarm", "join-token", "-q", "worker").orFail().strip(),
         machines.ipv4(machine), manager.address()));
     machines.swarm().awaitReady("stock");
   }
 
   @AfterAll
-  static void stop() throws IOException {
+  static void removeStockEngine() {
     if (stock != null) {
       stock.close();
-    }
-    if (machines != null) {
-      machines.close();
+      manager.docker("node", "rm", "--force", "stock").orFail();
     }
   }
 
