@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the README's first command as root, with the programs of this build. {@code .ci/run} also runs it as an ordinary user where
- * nothing is installed.
+ * Runs the README's first command as root, with the programs of this build. {@code .ci/run} also runs it as an ordinary user
+ * where nothing is installed.
  */
 @Needs({Tools.ROOT, "ip", "nft", "nsenter", "unshare", "curl", "docker", "perl", "ps"})
 class QuickstartTest {
@@ -60,7 +60,8 @@ class QuickstartTest {
     assertThat(output.substring(output.indexOf("The swarm has healed"))).containsPattern("on worker2: hits_page\\S+ answers");
     assertThat(machine.run("curl", "-sf", page).orFail()).contains("<title>");
     String docker = output.lines().filter(line -> line.startsWith("   docker ")).findFirst().orElseThrow();
-    assertThat(machine.run("sh", "-c", docker).orFail()).containsPattern("hits_page .* 4/4").containsPattern("hits_counter .* 1/1");
+    assertThat(machine.run("sh", "-c", docker).orFail()).containsPattern("hits_page .* 4/4")
+        .containsPattern("hits_counter .* 1/1");
     assertThat(quickstart("run", "curl", "-s", "http://10.88.0.15:8080/").orFail()).contains(" answers ");
     assertThat(quickstart("status").orFail()).contains(" hits_page ").endsWith(WEB_UI + page);
     assertThat(quickstart().orFail()).startsWith("The swarm of the last run is still there").endsWith(WEB_UI + page);
