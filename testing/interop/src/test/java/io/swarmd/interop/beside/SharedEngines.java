@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  */
 final class SharedEngines implements BeforeAllCallback, AfterAllCallback, ParameterResolver {
 
-  static final String LOCK = "a manager and two workers with Engines";
+  static final String LOCK = "three nodes with Engines";
   static final int MACHINES = 3;
   static final String ALLOW_TEST_REGISTRY = "--insecure-registry=198.51.100.0/24";
 
