@@ -71,8 +71,8 @@ swarmd_java_version() {
 swarmd_find_java() {
   local candidate version
   for candidate in "${JAVA_HOME:+$JAVA_HOME/bin/java}" "$(command -v java || true)" \
-      /usr/lib/jvm/*25*/bin/java /usr/lib/jvm/*/bin/java /opt/*25*/bin/java "$HOME"/.sdkman/candidates/java/*/bin/java \
-      "$HOME"/.jdks/*/bin/java /Library/Java/JavaVirtualMachines/*/Contents/Home/bin/java; do
+      /usr/lib/jvm/*25*/bin/java /usr/lib/jvm/*/bin/java /opt/*25*/bin/java ~/.sdkman/candidates/java/*/bin/java \
+      ~/.jdks/*/bin/java /Library/Java/JavaVirtualMachines/*/Contents/Home/bin/java; do
     [ -n "$candidate" ] && [ -x "$candidate" ] || continue
     # The release file beside a JDK tells its version without starting it.
     version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$(dirname "$(dirname "$(readlink -f "$candidate")")")/release" 2>/dev/null)
