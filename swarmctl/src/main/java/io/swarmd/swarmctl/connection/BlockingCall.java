@@ -10,6 +10,7 @@ import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.swarmd.swarmctl.connection.Http2Preface.Connection;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -33,9 +34,9 @@ import java.util.function.Supplier;
 /** A unary gRPC call that runs on the caller's thread, since the caller waits for the result anyway. */
 final class BlockingCall<Q, A> extends ClientCall<Q, A> {
 
-  /** Opens a connection that has completed the HTTP/2 preface. */
+  /** Opens a connection and sends the HTTP/2 preface. */
   interface Opening {
-    SocketChannel open() throws IOException;
+    Connection open() throws IOException;
   }
 
   /** The length of a gRPC message's prefix: whether it is compressed, and its length. */
@@ -102,8 +103,8 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
       other.halfClose();
       return;
     }
-    try (SocketChannel socket = opening.open()) {
-      answer(deadline.isPresent() ? exchange(socket, deadline.get()) : exchange(socket));
+    try (Connection connection = opening.open()) {
+      answer(deadline.isPresent() ? exchange(connection, deadline.get()) : exchange(connection));
     } catch (SocketTimeoutException late) {
       listener.onClose(Status.DEADLINE_EXCEEDED.withDescription("the manager did not answer in time"), new Metadata());
     } catch (EOFException closed) {
@@ -113,15 +114,15 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
     }
   }
 
-  private Exchange.Answer exchange(SocketChannel socket) throws IOException {
-    return Exchange.on(socket, method.getFullMethodName(), message);
+  private Exchange.Answer exchange(Connection connection) throws IOException {
+    return Exchange.on(connection, method.getFullMethodName(), message);
   }
 
   /** The socket has no timeout, so another thread closes it at the deadline. */
-  private Exchange.Answer exchange(SocketChannel socket, Deadline end) throws IOException {
-    Thread clock = Thread.ofPlatform().daemon().name("deadline").start(() -> closeAt(end, socket));
+  private Exchange.Answer exchange(Connection connection, Deadline end) throws IOException {
+    Thread clock = Thread.ofPlatform().daemon().name("deadline").start(() -> closeAt(end, connection.socket()));
     try {
-      return exchange(socket);
+      return exchange(connection);
     } catch (IOException failed) {
       throw end.isExpired() ? new SocketTimeoutException() : failed;
     } finally {
@@ -203,18 +204,17 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
     /**
      * Sends the request and waits for the complete response.
      *
-     * @param socket has completed the HTTP/2 preface, except for the rest of the server's settings
      * @throws EOFException when the server closes the connection early
      */
-    static Answer on(SocketChannel socket, String path, byte[] message) throws IOException {
+    static Answer on(Connection connection, String path, byte[] message) throws IOException {
+      SocketChannel socket = connection.socket();
       Exchange exchange = new Exchange(socket);
       ByteArrayOutputStream request = new ByteArrayOutputStream();
       request.writeBytes(frame(HEADERS, END_HEADERS, STREAM, Headers.request(path)));
       request.writeBytes(frame(DATA, END_STREAM, STREAM, message));
       exchange.send(request.toByteArray());
-      InputStream settingsFirstByte = new ByteArrayInputStream(new byte[1]);
       return exchange.read(new DataInputStream(
-          new SequenceInputStream(settingsFirstByte, new BufferedInputStream(Channels.newInputStream(socket)))));
+          new SequenceInputStream(connection.received(), new BufferedInputStream(Channels.newInputStream(socket)))));
     }
 
     private Answer read(DataInputStream in) throws IOException {

@@ -1,6 +1,8 @@
 package io.swarmd.swarmctl.connection;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -22,19 +24,43 @@ final class Http2Preface {
   /** The first byte of the server's settings, part of their length; a TLS alert begins with 0x15. */
   private static final byte SETTINGS = 0;
 
+  /**
+   * A connection on which the client's preface was sent.
+   *
+   * @param received the server's bytes that were already read from the socket
+   */
+  record Connection(SocketChannel socket, InputStream received) implements AutoCloseable {
+    @Override
+    public void close() throws IOException {
+      socket.close();
+    }
+  }
+
   private Http2Preface() {}
+
+  /** Connects to a server that is known to need no TLS. Does not wait for its settings: only the call's deadline limits that. */
+  static Connection send(UnixDomainSocketAddress address) throws IOException {
+    SocketChannel socket = SocketChannel.open(address);
+    try {
+      socket.write(ByteBuffer.wrap(TEXT));
+    } catch (IOException closed) {
+      socket.close();
+      throw closed;
+    }
+    return new Connection(socket, InputStream.nullInputStream());
+  }
 
   /**
    * Opens an HTTP/2 connection without TLS, and reads the first byte of the server's settings; empty when the server does not
-   * support it.
+   * support it, or is slow to answer. TLS works in both cases.
    *
    * @throws IOException when the socket cannot be opened
    */
-  static Optional<SocketChannel> exchange(UnixDomainSocketAddress address) throws IOException {
+  static Optional<Connection> exchange(UnixDomainSocketAddress address) throws IOException {
     SocketChannel socket = SocketChannel.open(address);
     if (isAnswered(socket)) {
       socket.configureBlocking(true);
-      return Optional.of(socket);
+      return Optional.of(new Connection(socket, new ByteArrayInputStream(new byte[] {SETTINGS})));
     }
     socket.close();
     return Optional.empty();

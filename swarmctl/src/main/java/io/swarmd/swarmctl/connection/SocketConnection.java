@@ -16,7 +16,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.io.EOFException;
+import io.swarmd.swarmctl.connection.Http2Preface.Connection;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -90,7 +90,7 @@ public final class SocketConnection {
    * Connects and starts HTTP/2. Opening the socket directly gives a clear error message if it fails. Empty when the manager
    * requires TLS.
    */
-  private static Optional<SocketChannel> openWithoutTls(UnixDomainSocketAddress address) {
+  private static Optional<Connection> openWithoutTls(UnixDomainSocketAddress address) {
     try {
       return Http2Preface.exchange(address);
     } catch (IOException unreachable) {
@@ -112,7 +112,7 @@ public final class SocketConnection {
 
     private final UnixDomainSocketAddress address;
     private final Supplier<ManagedChannel> transport;
-    private Optional<SocketChannel> greeted;
+    private Optional<Connection> greeted;
     private Optional<ManagedChannel> grpcChannel = Optional.empty();
     private boolean ended;
 
@@ -120,7 +120,7 @@ public final class SocketConnection {
      * @param greeted a connection for the first call
      * @param transport creates gRPC's own channel
      */
-    BlockingChannel(UnixDomainSocketAddress address, SocketChannel greeted, Supplier<ManagedChannel> transport) {
+    BlockingChannel(UnixDomainSocketAddress address, Connection greeted, Supplier<ManagedChannel> transport) {
       this.address = address;
       this.greeted = Optional.of(greeted);
       this.transport = transport;
@@ -134,10 +134,10 @@ public final class SocketConnection {
           : grpcChannel().newCall(method, options);
     }
 
-    private synchronized SocketChannel open() throws IOException {
-      Optional<SocketChannel> first = greeted;
+    private synchronized Connection open() throws IOException {
+      Optional<Connection> first = greeted;
       greeted = Optional.empty();
-      return first.isPresent() ? first.get() : Http2Preface.exchange(address).orElseThrow(EOFException::new);
+      return first.isPresent() ? first.get() : Http2Preface.send(address);
     }
 
     private synchronized ManagedChannel grpcChannel() {
@@ -154,7 +154,7 @@ public final class SocketConnection {
     public synchronized ManagedChannel shutdown() {
       ended = true;
       grpcChannel.ifPresent(ManagedChannel::shutdown);
-      greeted.ifPresent(BlockingChannel::close);
+      greeted.map(Connection::socket).ifPresent(BlockingChannel::close);
       greeted = Optional.empty();
       return this;
     }

@@ -227,6 +227,22 @@ class SocketConnectionTest {
     }
   }
 
+  /** The second connection stays in the listen queue, as it does while a manager is busy. */
+  @Test
+  void slowManagerIsNotReportedAsLost() throws Exception {
+    Path path = directory.resolve("swarmd.sock");
+    try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      server.bind(UnixDomainSocketAddress.of(path));
+      Thread manager = silentManager(server, client -> {});
+      ControlGrpc.ControlBlockingStub stub = ControlGrpc.newBlockingStub(SocketConnection.connect(path.toString()));
+      for (int call = 0; call < 2; call++) {
+        assertThatThrownBy(() -> stub.withDeadlineAfter(50, TimeUnit.MILLISECONDS)
+            .listNodes(ListNodesRequest.getDefaultInstance())).hasMessage("DEADLINE_EXCEEDED: the manager did not answer in time");
+      }
+      manager.join();
+    }
+  }
+
   /** A Docker Engine and SwarmKit require it. */
   @Test
   void managerThatRequiresTlsWorks() throws Exception {
