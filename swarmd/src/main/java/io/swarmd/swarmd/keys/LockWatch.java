@@ -27,6 +27,7 @@ public final class LockWatch {
 
   private static final Logger log = LoggerFactory.getLogger(LockWatch.class);
   private static final Duration RETRY = Duration.ofSeconds(5);
+  private static final Duration QUORUM_RETRY = Duration.ofMillis(500);
 
   private final EventLoop loop;
   private final Store store;
@@ -68,21 +69,30 @@ public final class LockWatch {
   }
 
   private void follow(StoreView view) {
+    follow(view, false);
+  }
+
+  /** @param isCurrent whether a quorum has just confirmed the view */
+  private void follow(StoreView view, boolean isCurrent) {
     retry.ifPresent(Timer::cancel);
     retry = Optional.empty();
     try {
-      ClusterObject.in(view).map(KeyLock::of).ifPresent(this::follow);
+      ClusterObject.in(view).map(KeyLock::of).ifPresent(wanted -> follow(wanted, isCurrent));
     } catch (IdentityException refused) {
       log.error("the keys on this manager's disk do not follow the cluster's unlock key, next try in {} s: {}",
           RETRY.toSeconds(), refused.getMessage());
-      retry = Optional.of(loop.schedule(RETRY, () -> follow(store.view())));
+      retryAfter(RETRY);
     }
   }
 
-  private void follow(KeyLock wanted) {
+  private void follow(KeyLock wanted, boolean isCurrent) {
     KeyFile before = files.readKey();
     KeyFile after = before.following(wanted);
     if (after == before) {
+      return;
+    }
+    if (after.lock().isEmpty() && !isCurrent) {
+      followCurrentState();
       return;
     }
     files.updateKey(file -> file.following(wanted));
@@ -91,5 +101,21 @@ public final class LockWatch {
     if (before.lock().isEmpty() && after.lock().isPresent()) {
       onLocked.run();
     }
+  }
+
+  /** A manager that catches up replays old changes. It must not decrypt its keys if autolock has been enabled again since. */
+  private void followCurrentState() {
+    store.readBarrier().whenCompleteAsync((_, unconfirmed) -> {
+      if (unconfirmed == null) {
+        follow(store.view(), true);
+      } else {
+        retryAfter(QUORUM_RETRY);
+      }
+    }, loop);
+  }
+
+  private void retryAfter(Duration delay) {
+    retry.ifPresent(Timer::cancel);
+    retry = Optional.of(loop.schedule(delay, () -> follow(store.view())));
   }
 }
