@@ -67,6 +67,19 @@ class PublishedPortTest extends AllocatorFixture {
   }
 
   @Test
+  void eachEntryOfARepeatedTargetPortKeepsItsNumber() {
+    cluster.put(Table.NETWORK, ingress()).put(Table.SERVICE, service("s", vip(port(0, 80), port(0, 80), port(8080, 80))))
+        .settle();
+    assertThat(service1("s").getEndpoint().getPortsList()).extracting(PortConfig::getPublishedPort)
+        .containsExactly(30_000, 30_001, 8080);
+    respec("s", service("s", vip(port(8080, 80), port(0, 80), port(0, 80))));
+    assertThat(service1("s").getEndpoint().getPortsList()).extracting(PortConfig::getPublishedPort)
+        .containsExactly(8080, 30_000, 30_001);
+    respec("s", service("s", vip(port(0, 80))));
+    assertThat(portOf("s")).isEqualTo(30_000);
+  }
+
+  @Test
   @Tag("scheduling-82")
   void whenAllAutomaticPortsAreUsedServicesWait() {
     PortConfig[] all = IntStream.rangeClosed(1, 2768).mapToObj(target -> port(0, target)).toArray(PortConfig[]::new);

@@ -19,13 +19,14 @@ import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.port.PortIdentity;
 import io.swarmd.model.port.PortNumber;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -153,24 +154,30 @@ public final class ServiceRule {
     /** @throws UnavailableException if a port is not available */
     static List<PortConfig> take(Service service, Subject subject, Book book) {
       return new PortChoice(subject, book)
-          .choose(service.getSpec().getEndpoint().getPortsList(), service.getEndpoint().getPortsList());
+          .choose(service.getSpec().getEndpoint().getPortsList(), service.getEndpoint());
     }
 
-    private List<PortConfig> choose(List<PortConfig> wanted, List<PortConfig> stored) {
+    private List<PortConfig> choose(List<PortConfig> wanted, Endpoint stored) {
       // Ports with fixed numbers come first, so that their numbers are not chosen for others.
       wanted.stream().filter(port -> !automatic(port) && port.getPublishMode() == PublishMode.INGRESS)
           .forEach(this::takeNamed);
-      Map<PortIdentity, Integer> before = new HashMap<>();
-      stored.stream().filter(port -> port.getPublishMode() == PublishMode.INGRESS && port.getPublishedPort() != 0)
-          .forEach(port -> before.put(PortIdentity.of(port), port.getPublishedPort()));
+      Map<PortIdentity, List<PortNumber>> before = allocatedNumbers(stored);
       List<PortConfig> result = new ArrayList<>();
       for (PortConfig port : wanted) {
         result.add(automatic(port)
-            ? port.toBuilder().setPublishedPort(number(port, Optional.ofNullable(before.get(PortIdentity.of(port)))))
-                .build()
+            ? port.toBuilder().setPublishedPort(number(port, before.getOrDefault(PortIdentity.of(port), List.of()))).build()
             : port);
       }
       return result;
+    }
+
+    /** A port may be listed several times. Its automatic numbers come first, so that they stay when a fixed one is removed. */
+    private static Map<PortIdentity, List<PortNumber>> allocatedNumbers(Endpoint stored) {
+      Set<PortConfig> fixed = Set.copyOf(stored.getSpec().getPortsList());
+      return stored.getPortsList().stream()
+          .filter(port -> port.getPublishMode() == PublishMode.INGRESS && port.getPublishedPort() != 0)
+          .sorted(Comparator.comparing(fixed::contains))
+          .collect(Collectors.groupingBy(PortIdentity::of, Collectors.mapping(PortNumber::published, Collectors.toList())));
     }
 
     private static boolean automatic(PortConfig port) {
@@ -194,9 +201,9 @@ public final class ServiceRule {
       }
     }
 
-    private int number(PortConfig port, Optional<Integer> before) {
-      Optional<PortNumber> kept = before.map(number -> new PortNumber(port.getProtocol(), number))
-          .filter(number -> !used.contains(number) && book.take(subject, new Claim.Port(number)));
+    private int number(PortConfig port, List<PortNumber> before) {
+      Optional<PortNumber> kept = before.stream()
+          .filter(number -> !used.contains(number) && book.take(subject, new Claim.Port(number))).findFirst();
       PortNumber number = kept.or(() -> book.takePort(subject, port.getProtocol())).orElseThrow(() ->
           new UnavailableException(Lack.anyPort(port.getProtocol()),
               "no free port left to publish target port " + port.getTargetPort()));
