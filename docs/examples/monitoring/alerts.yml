@@ -87,6 +87,12 @@ groups:
         annotations:
           summary: "The audit log of {{ $labels.instance }} does not reach its {{ $labels.output }}: its log says why."
 
+      - alert: SwarmObjectKeepsChanging
+        expr: sum by (loop) (rate(swarm_control_loop_throttled_writes_total[5m])) > 0
+        for: 5m
+        annotations:
+          summary: "The leader's {{ $labels.loop }} keeps rewriting an object. Its log says which."
+
       - alert: SwarmLeaderFails
         expr: sum by (loop) (rate(swarm_control_loop_restarts_total[10m])) > 0.01
         for: 10m

@@ -28,6 +28,7 @@ final class MetricNames {
       Map.entry("container_start_time_seconds", "When a task started, in seconds since 1970."),
       Map.entry("swarm_audit_entries_lost_total", "Entries of the audit log that did not reach the files, or syslog."),
       Map.entry("swarm_audit_failing", "1 while the audit log cannot be written to the files, or sent to syslog."),
+      Map.entry("swarm_control_loop_throttled_writes_total", "Writes delayed because a loop keeps rewriting an object."),
       Map.entry("swarm_control_loop_restarts_total", "How often a loop of the leader started over from the state."),
       Map.entry("swarm_control_loop_run_seconds", "One run of a loop of the leader."),
       Map.entry("swarm_dispatcher_scheduling_delay_seconds", "From making a task until it runs."),

@@ -16,6 +16,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +44,7 @@ public final class ControlLoopRunner implements AutoCloseable {
   private final Store store;
   private final ControlLoop control;
   private final InterestCheck interest;
+  private final RewriteThrottle throttle;
   private final EventLoop loop;
   private final long term;
   private final Metrics metrics;
@@ -62,6 +64,7 @@ public final class ControlLoopRunner implements AutoCloseable {
     this.store = store;
     this.control = control;
     this.interest = new InterestCheck(control.name(), control.interest());
+    this.throttle = new RewriteThrottle(control.name());
     this.loop = loop;
     this.term = term;
     this.metrics = metrics;
@@ -132,7 +135,7 @@ public final class ControlLoopRunner implements AutoCloseable {
     try {
       List<Unit> units = interest.checked(call.apply(now));
       outstanding += units.size();
-      store.propose(term, units, loop, this::onOutcome);
+      propose(units);
       armTimer(now.plusNanos(environment.monotonicNanos() - began));
     } catch (RuntimeException | Error failure) {
       restart();
@@ -141,6 +144,26 @@ public final class ControlLoopRunner implements AutoCloseable {
     } finally {
       metrics.time("swarm_control_loop_run_seconds", Duration.ofNanos(environment.monotonicNanos() - began),
           "loop", control.name());
+    }
+  }
+
+  private void propose(List<Unit> units) {
+    long now = environment.monotonicNanos();
+    List<Unit> immediate = new ArrayList<>(units.size());
+    for (Unit unit : units) {
+      if (throttle.delays(unit, now)) {
+        metrics.count("swarm_control_loop_throttled_writes_total", 1, "loop", control.name());
+        loop.schedule(RewriteThrottle.DELAY, () -> proposeDelayed(unit));
+      } else {
+        immediate.add(unit);
+      }
+    }
+    store.propose(term, immediate, loop, this::onOutcome);
+  }
+
+  private void proposeDelayed(Unit unit) {
+    if (!closed) {
+      store.propose(term, List.of(unit), loop, this::onOutcome);
     }
   }
 
@@ -197,6 +220,7 @@ public final class ControlLoopRunner implements AutoCloseable {
     @Override
     public void onChanges(ChangeSet changes) {
       if (goesOn()) {
+        changes.changes().forEach(throttle::observe);
         run(now -> control.onCommit(interest.checked(changes), now));
       }
     }
