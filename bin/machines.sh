@@ -11,6 +11,7 @@ start_network() {
   local user=()
   [ $EUID = 0 ] || user=(--user --map-root-user)
   start_process network unshare "${user[@]}" --net --mount --propagation private sh -ec '
+    for program in ip nft; do command -v $program > /dev/null || { echo "$program is not installed"; exit 1; }; done
     mount -t tmpfs tmpfs /run; mkdir /run/netns
     ip netns add trial
     nsenter --net=/run/netns/trial sh -ec "

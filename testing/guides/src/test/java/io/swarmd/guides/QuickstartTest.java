@@ -66,6 +66,9 @@ class QuickstartTest {
     assertThat(quickstart("status").orFail()).contains(" hits_page ").endsWith(WEB_UI + page);
     assertThat(quickstart().orFail()).startsWith("The swarm of the last run is still there").endsWith(WEB_UI + page);
 
+    machine.run("bash", "-c", "read -r pid _ < \"$0\"; kill -KILL $pid", base.resolve("web/process").toString()).orFail();
+    assertThat(quickstart().text()).contains("is still there, but does not answer");
+
     other.kill();
     assertThat(quickstart("stop").orFail()).contains("worker2 stopped");
     awaitNoProcess();
