@@ -33,7 +33,8 @@ final class ListSpecs {
     NetworkSpec.Builder spec = NetworkSpec.newBuilder().setIpv6Enabled(random.nextBoolean());
     spec.getAnnotationsBuilder().setName("network-" + number);
     for (int subnet = random.nextInt(3); subnet > 0; subnet--) {
-      spec.getIpamBuilder().addConfigsBuilder().setSubnet(random.nextInt(4) == 0 ? "" : "172.2" + number + "." + subnet + ".0/24");
+      spec.getIpamBuilder().addConfigsBuilder()
+          .setSubnet(random.nextInt(4) == 0 ? "" : "172.2" + number + "." + subnet + ".0/24");
     }
     return spec.build();
   }

@@ -217,7 +217,7 @@ public final class Manager implements AutoCloseable {
 
   private List<BindableService> localServices() {
     ServerInterceptor proxy = new LeaderProxy(Port.CONTROL_SOCKET, loops, store, raft.group(), links);
-    return Stream.of(parts.services(), connections.services(), auditServices, volumeServices,
+    return Stream.of(parts.services(), connections.services(), auditServices, volumeServices, ServerReflection.services(),
             List.of(localHealth, new ReplicaService(store::replicated, store::leading))).flatMap(List::stream)
         .<BindableService>map(service -> behind(proxy, service)).toList();
   }

@@ -55,6 +55,9 @@ class GuidesTest {
           if (page.steps().stream().anyMatch(step -> step.command().startsWith("start-s3"))) {
             Tools.need("weed", "restic", "pg_ctlcluster");
           }
+          if (page.steps().stream().anyMatch(step -> step.command().startsWith("grpcurl"))) {
+            Tools.need("grpcurl", "protoc", "grpc_python_plugin");
+          }
           reading.begin(page);
           if (writes) {
             reading.write(page);

@@ -21,9 +21,7 @@ public final class ReadableRequests {
 
   /** The same service, but a call with an unreadable message ends with {@code INTERNAL}, as in SwarmKit. */
   public static ServerServiceDefinition of(ServerServiceDefinition service) {
-    ServerServiceDefinition.Builder checked = ServerServiceDefinition.builder(service.getServiceDescriptor().getName());
-    service.getMethods().forEach(method -> checked.addMethod(checked(method)));
-    return checked.build();
+    return ServiceDefinitions.mapMethods(service, ReadableRequests::checked);
   }
 
   private static <Q, A> ServerMethodDefinition<Q, A> checked(ServerMethodDefinition<Q, A> method) {
