@@ -62,6 +62,9 @@ final class TaskRunner {
     }
     if (task.getStatus().getState() == TaskState.STARTING && text.startsWith(ShownTask.NOT_HEALTHY_YET)) {
       settle(task.getStatus().toBuilder().setErr(text).build(), Optional.empty());
+    } else if (task.getStatus().getState() == TaskState.STARTING) {
+      // The controller may have found its container only now.
+      settle(task.getStatus(), Optional.empty());
     } else if (task.getStatus().getState() == TaskState.PREPARING) {
       settle(StatusRules.moved(task.getStatus(), TaskState.PREPARING, text), Optional.empty());
     }

@@ -7,6 +7,7 @@ import io.swarmd.agent.exec.LogOptions;
 import io.swarmd.agent.exec.LogReading;
 import io.swarmd.agent.exec.LogSink;
 import io.swarmd.agent.exec.TaskLogs;
+import io.swarmd.api.LogAttr;
 import io.swarmd.api.LogStream;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -14,6 +15,7 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -25,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,7 +90,7 @@ record ContainerLogs(String container, String taskId, DockerExecutorContext cont
     private void forward(Container found) {
       try (DockerHttpClient.Response answer = context.engine().open(path(found))) {
         end.whenComplete((nothing, cancelled) -> answer.close());
-        new LogFrames(answer.getBody(), found.hasTerminal()).forEach(line -> {
+        new LogFrames(answer.getBody(), found.hasTerminal(), hasDetails()).forEach(line -> {
           if (options.since().filter(line.at()::isBefore).isEmpty()) {
             awaitReady();
             sink.line(line);
@@ -116,7 +119,12 @@ record ContainerLogs(String container, String taskId, DockerExecutorContext cont
       String tail = options.last().isPresent() ? "&tail=" + options.last().getAsLong() : "";
       return "/containers/" + found.id() + "/logs?timestamps=1&follow=" + (options.follow() ? 1 : 0)
           + "&stdout=" + wanted(LogStream.LOG_STREAM_STDOUT) + "&stderr=" + wanted(LogStream.LOG_STREAM_STDERR)
-          + since + tail;
+          + since + tail + (hasDetails() ? "&details=1" : "");
+    }
+
+    /** Podman ignores the option, so the first word of each line would be taken for the attributes. */
+    private boolean hasDetails() {
+      return !context.probing();
     }
 
     private int wanted(LogStream stream) {
@@ -142,10 +150,13 @@ record ContainerLogs(String container, String taskId, DockerExecutorContext cont
 
     private final DataInputStream input;
     private final boolean terminal;
+    private final boolean details;
     /** The last line of each stream, while its end is missing. */
     private final Map<LogStream, LogLine> begun = new LinkedHashMap<>();
 
-    LogFrames(InputStream input, boolean terminal) {
+    /** @param details whether the log driver's attributes and a space follow the time */
+    LogFrames(InputStream input, boolean terminal, boolean details) {
+      this.details = details;
       this.input = new DataInputStream(new BufferedInputStream(input));
       this.terminal = terminal;
     }
@@ -171,7 +182,7 @@ record ContainerLogs(String container, String taskId, DockerExecutorContext cont
     private Optional<LogLine> joined(LogLine piece) {
       LogLine before = begun.remove(piece.stream());
       LogLine line = before == null ? piece
-          : new LogLine(before.at(), piece.stream(), before.data().concat(piece.data()), List.of());
+          : new LogLine(before.at(), piece.stream(), before.data().concat(piece.data()), before.attributes());
       if (line.data().size() >= JOINED_MAX || line.data().endsWith(END)) {
         return Optional.of(line);
       }
@@ -206,15 +217,30 @@ record ContainerLogs(String container, String taskId, DockerExecutorContext cont
       return line(line.toByteArray(), LogStream.LOG_STREAM_STDOUT);
     }
 
-    private static LogLine line(byte[] content, LogStream stream) {
-      int space = 0;
+    private static int nextSpace(byte[] content, int from) {
+      int space = from;
       while (space < content.length && content[space] != ' ') {
         space++;
       }
+      return space;
+    }
+
+    /** Parses {@code a=b,c=d}, whose keys and values are URL-encoded. */
+    private static List<LogAttr> attributes(String text) {
+      return Stream.of(text.split(",")).map(pair -> pair.split("=", 2)).filter(pair -> pair.length == 2)
+          .map(pair -> LogAttr.newBuilder().setKey(URLDecoder.decode(pair[0], StandardCharsets.UTF_8))
+              .setValue(URLDecoder.decode(pair[1], StandardCharsets.UTF_8)).build()).toList();
+    }
+
+    private LogLine line(byte[] content, LogStream stream) {
+      int timeEnd = nextSpace(content, 0);
       try {
-        Instant at = Instant.parse(new String(content, 0, space, StandardCharsets.US_ASCII));
-        int begin = Math.min(space + 1, content.length);
-        return new LogLine(at, stream, ByteString.copyFrom(content, begin, content.length - begin), List.of());
+        Instant at = Instant.parse(new String(content, 0, timeEnd, StandardCharsets.US_ASCII));
+        int prefixEnd = details && timeEnd < content.length ? nextSpace(content, timeEnd + 1) : timeEnd;
+        String pairs = new String(content, timeEnd, prefixEnd - timeEnd, StandardCharsets.US_ASCII).strip();
+        int begin = Math.min(prefixEnd + 1, content.length);
+        return new LogLine(at, stream, ByteString.copyFrom(content, begin, content.length - begin),
+            pairs.isEmpty() ? List.of() : attributes(pairs));
       } catch (DateTimeParseException untimed) {
         return new LogLine(Instant.EPOCH, stream, ByteString.copyFrom(content), List.of());
       }

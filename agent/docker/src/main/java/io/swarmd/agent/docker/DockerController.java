@@ -141,7 +141,7 @@ final class DockerController implements TaskController {
         incoming.copy();
       }
       incoming.beforeCreation();
-      new ContainerCreation(wanted, devices, payloads, volumes, context, pull).run();
+      status = Optional.of(new ContainerCreation(wanted, devices, payloads, volumes, context, pull).run().status());
     });
   }
 
@@ -159,6 +159,11 @@ final class DockerController implements TaskController {
   private void startNow() {
     requireWanted();
     Container container = require();
+    if (status.isEmpty()) {
+      // An earlier run of the daemon prepared the task.
+      status = Optional.of(container.status());
+      progress.accept("starting");
+    }
     if (container.isNew()) {
       incoming.beforeStart();
       startedHere = true;
@@ -436,7 +441,7 @@ final class DockerController implements TaskController {
      *
      * @throws IllegalStateException if the name is in use, or the Engine would ignore an option that the task requires
      */
-    void run() {
+    Container run() {
       requireOptions();
       context.networks().make(wanted.networks());
       makeVolumes();
@@ -449,6 +454,7 @@ final class DockerController implements TaskController {
       if (made.isNew()) {
         context.networks().connect(made.id(), wanted.networks(), made.networks());
       }
+      return made;
     }
 
     private void requireOptions() {
@@ -518,6 +524,7 @@ final class DockerController implements TaskController {
           ContainerProbe.disablePodmans(context.engine(), request, image.name());
           resolveHostGateway(request);
           allowScripts(request, files);
+          wanted.useTmpfsText(request);
         }
         context.engine().create(wanted.name(), request.put("Image", image.name()));
       } catch (EngineRefusal refused) {

@@ -32,7 +32,7 @@ class LogFramesTest {
 
   private List<LogLine> taken(boolean terminal, int most) throws IOException {
     List<LogLine> lines = new ArrayList<>();
-    new LogFrames(new ByteArrayInputStream(sent.toByteArray()), terminal).forEach(line -> {
+    new LogFrames(new ByteArrayInputStream(sent.toByteArray()), terminal, false).forEach(line -> {
       lines.add(line);
       return lines.size() < most;
     });
@@ -76,7 +76,7 @@ class LogFramesTest {
     frame(1, TIME + " one\n");
     frame(3, "error from daemon in stream: Error grabbing logs: invalid character 'x'\n");
     List<LogLine> lines = new ArrayList<>();
-    assertThatThrownBy(() -> new LogFrames(new ByteArrayInputStream(sent.toByteArray()), false).forEach(lines::add))
+    assertThatThrownBy(() -> new LogFrames(new ByteArrayInputStream(sent.toByteArray()), false, false).forEach(lines::add))
         .hasMessage("error from daemon in stream: Error grabbing logs: invalid character 'x'");
     assertThat(lines).extracting(LogFramesTest::text).containsExactly("one\n");
   }
@@ -111,5 +111,18 @@ class LogFramesTest {
   void aFrameBeyondAllMeasureIsRefused() {
     sent.writeBytes(new byte[] {1, 0, 0, 0, 0x7f, 0, 0, 0});
     assertThatThrownBy(() -> taken(false, 9)).hasMessageContaining("a frame of 2130706432 bytes");
+  }
+
+  @Test
+  void detailsBecomeAttributes() throws IOException {
+    frame(1, TIME + " A=b+c%2C,empty= one ");
+    frame(1, TIME + " A=b+c%2C,empty= line\n");
+    frame(1, TIME + "  x=y is output\n");
+    List<LogLine> lines = new ArrayList<>();
+    new LogFrames(new ByteArrayInputStream(sent.toByteArray()), false, true).forEach(lines::add);
+    assertThat(lines).extracting(LogFramesTest::text).containsExactly("one line\n", "x=y is output\n");
+    assertThat(lines.getFirst().attributes()).extracting(pair -> pair.getKey() + ":" + pair.getValue())
+        .containsExactly("A:b c,", "empty:");
+    assertThat(lines.getLast().attributes()).isEmpty();
   }
 }

@@ -44,10 +44,10 @@ final class HostSettings {
       host.withSysctls(spec.getSysctlsMap());
     }
     if (spec.getCapabilityAddCount() > 0) {
-      host.withCapAdd(capabilities(spec.getCapabilityAddList()));
+      setCapabilities(host, "CapAdd", spec.getCapabilityAddList());
     }
     if (spec.getCapabilityDropCount() > 0) {
-      host.withCapDrop(capabilities(spec.getCapabilityDropList()));
+      setCapabilities(host, "CapDrop", spec.getCapabilityDropList());
     }
     List<String> security = SecurityOptions.of(spec.getPrivileges());
     if (!security.isEmpty()) {
@@ -60,14 +60,16 @@ final class HostSettings {
     }
   }
 
-  private static Capability[] capabilities(List<String> names) {
-    return names.stream().map(HostSettings::capability).toArray(Capability[]::new);
+  /** Passes the names on as the spec has them; the library would drop their {@code CAP_}. */
+  private static void setCapabilities(HostConfig host, String field, List<String> names) {
+    names.forEach(HostSettings::checkCapability);
+    DockerObjectAccessor.overrideRawValue(host, field, List.copyOf(names));
   }
 
-  private static Capability capability(String name) {
+  private static void checkCapability(String name) {
     String bare = name.toUpperCase().startsWith("CAP_") ? name.substring("CAP_".length()) : name;
     try {
-      return Capability.valueOf(bare.toUpperCase());
+      Capability.valueOf(bare.toUpperCase());
     } catch (IllegalArgumentException unknown) {
       throw new IllegalArgumentException("invalid capability: \"" + name + "\"", unknown);
     }

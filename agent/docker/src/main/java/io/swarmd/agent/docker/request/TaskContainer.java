@@ -2,6 +2,7 @@ package io.swarmd.agent.docker.request;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.model.AccessMode;
@@ -134,6 +135,15 @@ public record TaskContainer(
     networks.stream().limit(1).filter(network -> !network.predefined()).forEach(network -> json
         .putObject("NetworkingConfig").putObject("EndpointsConfig").set(network.name(), JSON.valueToTree(network.endpoint())));
     return json;
+  }
+
+  /** Moves all tmpfs mounts of a request to {@code HostConfig.Tmpfs}, whose options Podman passes on unchanged. */
+  public void useTmpfsText(ObjectNode request) {
+    if (request.at("/HostConfig/Mounts") instanceof ArrayNode mounts) {
+      mounts.removeIf(mount -> mount.path("Type").asText().equals("tmpfs"));
+    }
+    task.getSpec().getContainer().getMountsList().stream().filter(mount -> mount.getType() == io.swarmd.api.Mount.Type.TMPFS)
+        .forEach(mount -> request.withObject("/HostConfig/Tmpfs").put(mount.getTarget(), TaskMounts.TmpfsText.of(mount)));
   }
 
   private void filled(CreateContainerCmd request, List<Mount> fileMounts, VolumeMounts volumeMounts) {

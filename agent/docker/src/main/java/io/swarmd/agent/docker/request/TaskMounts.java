@@ -7,6 +7,7 @@ import com.github.dockerjava.api.model.BindPropagation;
 import com.github.dockerjava.api.model.DockerObject;
 import com.github.dockerjava.api.model.DockerObjectAccessor;
 import com.github.dockerjava.api.model.MountType;
+import com.github.dockerjava.api.model.TmpfsOptions;
 import com.github.dockerjava.api.model.VolumeOptions;
 import io.swarmd.api.Driver;
 import io.swarmd.api.Mount;
@@ -22,8 +23,8 @@ import java.util.stream.Stream;
 /**
  * The mounts of a task (dispatch sheet, 5.3).
  *
- * @param mounts all mounts except tmpfs and cluster volumes
- * @param temporary options of the tmpfs mounts by target, for {@code HostConfig.Tmpfs}
+ * @param mounts all mounts except cluster volumes and those in {@code temporary}
+ * @param temporary for {@code HostConfig.Tmpfs}, by target: tmpfs mounts with options that not every Engine accepts in a mount
  * @param volumes to create before the container
  */
 record TaskMounts(
@@ -39,7 +40,7 @@ record TaskMounts(
       if (spec.getType() == Mount.Type.CLUSTER) {
         continue;
       }
-      if (spec.getType() == Mount.Type.TMPFS) {
+      if (spec.getType() == Mount.Type.TMPFS && !TmpfsText.options(spec.getTmpfsOptions().getOptions()).isEmpty()) {
         temporary.put(spec.getTarget(), TmpfsText.of(spec));
         continue;
       }
@@ -92,6 +93,9 @@ record TaskMounts(
       mount.withBindOptions(bindOptions(spec.getBindOptions()));
     } else if (spec.getType() == Mount.Type.VOLUME && spec.hasVolumeOptions()) {
       mount.withVolumeOptions(volumeOptions(spec.getVolumeOptions()));
+    } else if (spec.getType() == Mount.Type.TMPFS && spec.hasTmpfsOptions()) {
+      mount.withTmpfsOptions(new TmpfsOptions().withSizeBytes(Math.max(0, spec.getTmpfsOptions().getSizeBytes()))
+          .withMode(spec.getTmpfsOptions().getMode()));
     }
     return mount;
   }

@@ -84,7 +84,7 @@ class TaskContainerTest {
         spec("/HostConfig/DnsOptions", "['ndots:2']", spec -> spec.getDnsConfigBuilder().addOptions("ndots:2")),
         spec("/HostConfig/ReadonlyRootfs", "true", spec -> spec.setReadOnly(true)),
         spec("/HostConfig/Sysctls", "{'net.core.somaxconn':'99'}", spec -> spec.putSysctls("net.core.somaxconn", "99")),
-        spec("/HostConfig/CapAdd", "['NET_ADMIN','SYS_TIME']",
+        spec("/HostConfig/CapAdd", "['CAP_NET_ADMIN','sys_time']",
             spec -> spec.addCapabilityAdd("CAP_NET_ADMIN").addCapabilityAdd("sys_time")),
         spec("/HostConfig/CapDrop", "['ALL']", spec -> spec.addCapabilityDrop("ALL")),
         spec("/HostConfig/Ulimits", "[{'Name':'nofile','Soft':10,'Hard':20}]",

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarmd.api.Mount;
+import io.swarmd.api.Task;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -81,7 +83,7 @@ class TaskMountsTest {
 
   @Test
   @Tag("dispatch-78")
-  void temporaryFileSystemsAreTextAndNoMounts() {
+  void tmpfsWithOtherOptionsIsText() {
     Mount.Builder memory = mount(Mount.Type.TMPFS, "", "/t");
     memory.getTmpfsOptionsBuilder().setSizeBytes(64L << 20).setMode(01777).setOptions("[[\"exec\"]]");
     TaskMounts mounts = TaskMounts.of(List.of(memory.build()));
@@ -103,7 +105,7 @@ class TaskMountsTest {
   void optionsOfTemporaryFileSystems(boolean readOnly, long size, int mode, String options, String text) {
     Mount.Builder memory = mount(Mount.Type.TMPFS, "", "/t").setReadonly(readOnly);
     memory.getTmpfsOptionsBuilder().setSizeBytes(size).setMode(mode).setOptions(options);
-    assertThat(TaskMounts.of(List.of(memory.build())).temporary()).isEqualTo(Map.of("/t", text));
+    assertThat(TaskMounts.TmpfsText.of(memory.build())).isEqualTo(text);
   }
 
   @ParameterizedTest
@@ -115,5 +117,22 @@ class TaskMountsTest {
     Mount.Builder memory = mount(Mount.Type.TMPFS, "", "/t");
     memory.getTmpfsOptionsBuilder().setOptions(options);
     assertThatThrownBy(() -> TaskMounts.of(List.of(memory.build()))).hasMessage(text);
+  }
+
+  @Test
+  void tmpfsIsAMountForDockerAndTextForPodman() {
+    Mount.Builder memory = mount(Mount.Type.TMPFS, "", "/t");
+    memory.getTmpfsOptionsBuilder().setSizeBytes(2048).setMode(0700).setOptions("null");
+    Task.Builder task = Task.newBuilder().setId("t");
+    task.getSpecBuilder().getContainerBuilder().setImage("web").addMounts(memory);
+    TaskContainer container = TaskContainer.of(task.build(), false);
+    ObjectNode request = container.request(List.of(), VolumeMounts.NONE);
+    assertThat(SentJson.of(request).at("/HostConfig/Mounts")).isEqualTo(SentJson.parse(
+        "[{'Type':'tmpfs','Source':'','Target':'/t','ReadOnly':false,'TmpfsOptions':{'SizeBytes':2048,'Mode':448}}]"));
+    assertThat(request.at("/HostConfig/Tmpfs")).isEmpty();
+
+    container.useTmpfsText(request);
+    assertThat(request.at("/HostConfig/Mounts")).isEmpty();
+    assertThat(request.at("/HostConfig/Tmpfs")).isEqualTo(SentJson.parse("{'/t':'mode=700,size=2k'}"));
   }
 }
