@@ -189,6 +189,16 @@ class ClusterTest {
     assertThatThrownBy(() -> Node.start(samePort)).isInstanceOf(InvalidOption.class)
         .hasMessageStartingWith("failed to listen on remote API address: 127.0.0.1:" + taken);
     assertThat(base.resolve("m9").resolve("certificates")).doesNotExist();
+
+    samePort.joinAddress = swarm.address("m1");
+    samePort.joinToken = tokens().getWorker();
+    try (Node worker = Node.start(samePort)) {
+      assertThat(worker.ready()).as("a worker does not listen").succeedsWithin(PATIENCE);
+    }
+    samePort.stateDirectory = base.resolve("m8");
+    samePort.joinToken = tokens().getManager();
+    assertThatThrownBy(() -> Node.start(samePort)).isInstanceOf(InvalidOption.class)
+        .hasMessageEndingWith("bind: address already in use");
   }
 
   @Test

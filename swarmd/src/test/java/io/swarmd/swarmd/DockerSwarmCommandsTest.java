@@ -57,6 +57,12 @@ class DockerSwarmCommandsTest {
         "\"AdvertiseAddr\":\"a\\n--listen-debug\\n127.0.0.1:1\"", "\"DefaultAddrPool\":[\"--autolock\"]")) {
       assertThat(requests.ask("POST /swarm/init", "application/json", "{" + members + "}")).startsWith("HTTP/1.1 400");
     }
+    assertThat(first.docker("swarm", "init", "--advertise-addr", "0.0.0.0").refusal())
+        .contains("daemon: advertise address must be a non-zero IP address", "--advertise-addr").doesNotContain("remote-api");
+    for (String address : List.of("0.0.0.0", "0.0.0.0:2000")) {
+      assertThat(first.docker("swarm", "init", "--advertise-addr", first.address(), "--data-path-addr", address).refusal())
+          .contains("daemon: data path address must be a non-zero IP address");
+    }
     assertThat(first.state()).isEqualTo(State.INACTIVE);
   }
 

@@ -93,6 +93,7 @@ public final class EngineApi implements AutoCloseable {
   private static Routes forAdmins(Program program, NodeLife node, Managers managers, EventLog events, LocalEngine engine) {
     Routes routes = new Routes();
     new SystemRoutes(program, node, engine).routes(routes);
+    new Networks(managers, engine, node::overlayMembers).routes(routes);
     new Swarm(node, managers, events::catchUp).routes(routes);
     BuiltImages built = new BuiltImages();
     new ImageDigests(node, managers, engine, built).routes(routes);
@@ -105,6 +106,7 @@ public final class EngineApi implements AutoCloseable {
       KnownPolicy policy) {
     Routes routes = new Routes();
     LocalEngine hidden = LocalEngine.hidden();
+    new Networks(managers, hidden).routes(routes);
     new SystemRoutes(program, node, hidden).routes(routes);
     ImageDigests.ofRegistries(routes, engine);
     new EventRoutes(events, hidden, policy::rightsOfLimited).routes(routes);
@@ -115,6 +117,7 @@ public final class EngineApi implements AutoCloseable {
   private static Routes forViewerSocket(Program program, NodeLife node, Managers managers, EventLog events, LocalEngine viewed,
       KnownPolicy policy) {
     Routes routes = new Routes();
+    new Networks(managers, viewed).routes(routes);
     new SystemRoutes(program, node, viewed).routes(routes);
     new EventRoutes(events, viewed, policy::rightsOfLimited).routes(routes);
     new ViewerRoutes(viewed).routes(routes);
@@ -128,7 +131,6 @@ public final class EngineApi implements AutoCloseable {
     new Nodes(managers).routes(routes);
     new Secrets(managers).routes(routes);
     new Configs(managers).routes(routes);
-    new Networks(managers, engine).routes(routes);
     new Volumes(managers, engine).routes(routes);
     WithoutEngine.routes(routes, engine);
     return routes;

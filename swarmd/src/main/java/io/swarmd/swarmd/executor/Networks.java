@@ -1,6 +1,7 @@
 package io.swarmd.swarmd.executor;
 
 import io.swarmd.agent.network.TaskNetworks;
+import io.swarmd.dockerapi.object.OverlayMembers;
 import io.swarmd.identity.remote.KnownManagers;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.loop.Environment;
@@ -16,6 +17,7 @@ import io.swarmd.network.mesh.GatewayBridge;
 import io.swarmd.network.mesh.Mesh;
 import io.swarmd.network.names.NameServer;
 import io.swarmd.network.overlay.MachineAddresses;
+import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.tunnel.TunnelSettings;
 import io.swarmd.swarmd.flags.DataPath;
 import io.swarmd.swarmd.flags.TunnelOptions;
@@ -39,6 +41,7 @@ public final class Networks {
   private final KnownManagers managers;
   private final Optional<NodeIdentity> identity;
   private volatile Optional<NodeNetworks> carried = Optional.empty();
+  private volatile ClusterNetworks state = ClusterNetworks.NOTHING;
   private volatile Runnable changed = () -> { };
 
   /** @param identity for giving images to other nodes; without one they go through managers */
@@ -71,6 +74,7 @@ public final class Networks {
               Optional.of(gossip),
               tunnelSettings(nodeId)));
       begun.whenDescriptionChanges(() -> changed.run());
+      begun.follow(latest -> state = latest);
       identity.ifPresent(begun::passImages);
       carried = Optional.of(begun);
       return begun;
@@ -89,6 +93,12 @@ public final class Networks {
     } catch (KernelRefusal missing) {
       return TunnelSettings.none(missing.getMessage());
     }
+  }
+
+  /** Returns the members of a network, as the managers last sent them. */
+  public OverlayMembers members(String networkId) {
+    ClusterNetworks known = state;
+    return new OverlayMembers(known.nodes(), known.members(networkId).endpoints(), known.members(networkId).services());
   }
 
   /** Sets what to call when this node's description has changed and should be reported at once. */

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -50,7 +51,7 @@ public final class ListenAddress {
    */
   public static HostAndPort claim(HostAndPort wanted, boolean isWorker) {
     try {
-      return claim(wanted);
+      return probe(wanted, wanted.port());
     } catch (InvalidOption unusable) {
       if (!isWorker) {
         throw unusable;
@@ -60,8 +61,18 @@ public final class ListenAddress {
     }
   }
 
-  private static HostAndPort claim(HostAndPort wanted) {
-    InetSocketAddress address = socketAddress(wanted);
+  /**
+   * Like {@link #claim}, but accepts a port in use. A joining node learns only from its certificate whether it will listen.
+   *
+   * @throws InvalidOption when the host is not this machine
+   */
+  public static HostAndPort checkHost(HostAndPort wanted) {
+    HostAndPort free = probe(wanted, 0);
+    return wanted.port() == 0 ? free : wanted;
+  }
+
+  private static HostAndPort probe(HostAndPort wanted, int port) {
+    InetSocketAddress address = new InetSocketAddress(wanted.host(), port);
     if (address.isUnresolved()) {
       throw new InvalidOption("failed to listen on remote API address: " + wanted + ": the host name is not known");
     }
@@ -73,7 +84,7 @@ public final class ListenAddress {
       boolean isElsewhere = !isWildcard(wanted.host()) && !KnownAddress.isLocal(wanted.host());
       throw new InvalidOption("failed to listen on remote API address: " + wanted + ": " + (isElsewhere
           ? "this machine does not have that address: give one of its own with --listen-remote-api"
-          : unusable.getMessage()));
+          : "bind: " + String.valueOf(unusable.getMessage()).toLowerCase(Locale.ROOT)));
     }
   }
 

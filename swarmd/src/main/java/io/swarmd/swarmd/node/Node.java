@@ -17,6 +17,7 @@ import io.swarmd.api.v1.OpenConnection.ToCase;
 import io.swarmd.csi.NodeStorage;
 import io.swarmd.dispatcher.assignment.ClusterLogins;
 import io.swarmd.dockerapi.access.PolicyMarker;
+import io.swarmd.dockerapi.object.OverlayMembers;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.certificate.Expiry;
 import io.swarmd.identity.certificate.NodeCredentials;
@@ -104,7 +105,9 @@ public final class Node implements AutoCloseable {
     ExecutorChoice settled = ExecutorChoice.parse(options.executor).settled(options);
     Recovery recovery = new Recovery(options, directory);
     recovery.settleAddress();
-    HostAndPort remote = ListenAddress.claim(HostAndPort.parse(options.listenRemoteApi), isWorker(directory));
+    HostAndPort listen = HostAndPort.parse(options.listenRemoteApi);
+    boolean joins = !options.joinAddress.isEmpty() && !directory.certificates().hasNode();
+    HostAndPort remote = joins ? ListenAddress.checkHost(listen) : ListenAddress.claim(listen, isWorker(directory));
     NodeMetrics measuring = NodeMetrics.at(options.listenMetrics, made);
     boolean alone = options.goesOnAlone();
     recovery.prepare(remote, environment.now());
@@ -126,6 +129,9 @@ public final class Node implements AutoCloseable {
         alone ? Expiry.ALLOWED : Expiry.REFUSED)
         .credentials(options.joinAddress, options.joinToken,
             choice == ExecutorChoice.BESIDE ? NodeSpec.Availability.DRAIN : options.availability()));
+    if (joins) {
+      ListenAddress.claim(remote, isWorker(directory));
+    }
     ManagerData data = ManagerData.in(directory);
     manager = made.keep(new ManagerSupervisor(environment, identity, data,
         new ManagerLauncher(environment, measuring.metrics(), options, remote, directory, identity, managers, this::renew,
@@ -271,6 +277,10 @@ public final class Node implements AutoCloseable {
   /** Connects containers that users create by hand to the cluster's networks. */
   public NetworkAdmission admission() {
     return new NetworkAdmission(agent, identity.current().nodeId());
+  }
+
+  public OverlayMembers overlayMembers(String networkId) {
+    return networks.members(networkId);
   }
 
   /** The cluster's login for the registry of an image, if this is a manager. */

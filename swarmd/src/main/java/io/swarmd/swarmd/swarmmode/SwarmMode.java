@@ -2,6 +2,7 @@ package io.swarmd.swarmd.swarmmode;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.dockerapi.object.OverlayMembers;
 import io.swarmd.dockerapi.swarm.MachineAddress;
 import io.swarmd.dockerapi.swarm.NodeLife;
 import io.swarmd.dockerapi.swarm.SwarmRefusal;
@@ -317,6 +318,11 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
   public boolean enter(String network, List<String> names, List<String> addresses, ObjectNode request) {
     return state instanceof Running(Node node, List<String> flags, CompletableFuture<Void> gone)
         && node.admission().enter(network, names, addresses, request);
+  }
+
+  @Override
+  public OverlayMembers overlayMembers(String networkId) {
+    return state instanceof Running running ? running.node().overlayMembers(networkId) : OverlayMembers.NONE;
   }
 
   @Override

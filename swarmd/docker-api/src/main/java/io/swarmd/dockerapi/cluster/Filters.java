@@ -36,7 +36,11 @@ public record Filters(Map<String, List<String>> values) {
 
   /** Accepts keys of any name; unknown keys have no effect. */
   public static Filters of(Call call) {
-    String text = call.text("filters");
+    return fromJson(call.text("filters"));
+  }
+
+  /** Parses the value of the query parameter, which may be empty. */
+  public static Filters fromJson(String text) {
     Map<String, List<String>> values = new LinkedHashMap<>();
     if (!text.isEmpty()) {
       JsonNode json = parse(text);
@@ -48,7 +52,7 @@ public record Filters(Map<String, List<String>> values) {
   private static JsonNode parse(String text) {
     try {
       JsonNode json = MAPPER.readTree(text);
-      if (json.isObject()) {
+      if (json.isObject() || json.isNull()) {
         return json;
       }
     } catch (JsonProcessingException malformed) {
@@ -58,6 +62,10 @@ public record Filters(Map<String, List<String>> values) {
   }
 
   private static List<String> list(JsonNode values) {
+    if (values.isValueNode() && !values.isNull()) {
+      // Ignoring it would select every object.
+      throw Failure.invalid("invalid filter: " + values + " must be in a list");
+    }
     List<String> list = new ArrayList<>();
     if (values.isObject()) {
       values.fieldNames().forEachRemaining(list::add);

@@ -50,7 +50,7 @@ public record EngineCall(String method, ApiVersion version, String path, String 
   }
 
   /** Returns all values of a query parameter. */
-  List<String> values(String name) {
+  public List<String> values(String name) {
     return Arrays.stream(query.split("&")).filter(parameter -> name(parameter).equals(name)).map(EngineCall::value)
         .toList();
   }
@@ -64,7 +64,7 @@ public record EngineCall(String method, ApiVersion version, String path, String 
   }
 
   /** Sets a query parameter to one value, or removes it. */
-  EngineCall asking(String name, Optional<String> value) {
+  public EngineCall asking(String name, Optional<String> value) {
     Stream<String> others = Arrays.stream(query.split("&"))
         .filter(parameter -> !parameter.isEmpty() && !name(parameter).equals(name));
     return new EngineCall(method, version, path, Stream.concat(others, value.stream().map(text ->

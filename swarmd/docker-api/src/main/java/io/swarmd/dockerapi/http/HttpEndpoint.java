@@ -68,7 +68,10 @@ public final class HttpEndpoint implements AutoCloseable {
 
   /** Length of the accept queue: docker does not retry when a full queue refuses it. */
   static final int QUEUE = 1000;
-  private static final int HEADERS_MOST_BYTES = 32 << 10;
+  /** Docker's limit. dockerode repeats a whole spec in the query and in a header. */
+  private static final int MAX_HEAD_BYTES = 1 << 20;
+  /** For listeners that untrusted clients can reach: a head is held in memory before its sender is known. */
+  private static final int MAX_UNTRUSTED_HEAD_BYTES = 32 << 10;
   /** Threads in addition to the two that each listener needs. */
   private static final int SPARE_THREADS = 4;
 
@@ -148,7 +151,7 @@ public final class HttpEndpoint implements AutoCloseable {
     server.addBean(new ConnectionBound(name, limits.connections(), server));
     try {
       for (Listener listener : listeners) {
-        AbstractConnector connector = connector(server, listener);
+        AbstractConnector connector = connector(server, listener, http(listener));
         connector.setIdleTimeout(limits.request().toMillis());
         connector.addBean(deadline, false);
         connector.addBean(listener, false);
@@ -180,19 +183,32 @@ public final class HttpEndpoint implements AutoCloseable {
     return true;
   }
 
-  private static HttpConnectionFactory http() {
-    HttpConfiguration configuration = new HttpConfiguration();
+  private static boolean admitsUntrustedClients(Listener listener) {
+    return switch (listener) {
+      case Listener.Unix _, Listener.Passed _, Listener.Tls _ -> false;
+      case Listener.TlsOrToken port -> port.hasTokens().getAsBoolean();
+      case Listener.Limited _, Listener.Tcp _ -> true;
+    };
+  }
+
+  private static HttpConnectionFactory http(Listener listener) {
+    HttpConfiguration configuration = new HttpConfiguration() {
+      /** Read for each new connection, as the access policy can change. */
+      @Override
+      public int getRequestHeaderSize() {
+        return admitsUntrustedClients(listener) ? MAX_UNTRUSTED_HEAD_BYTES : MAX_HEAD_BYTES;
+      }
+    };
     configuration.setSendServerVersion(false);
     configuration.setSendDateHeader(true);
     // A default host for requests without one: Jetty would log an error each time, as a unix socket's path is no host name.
     configuration.setServerAuthority(new HostPort("localhost"));
-    configuration.setRequestHeaderSize(HEADERS_MOST_BYTES);
     // Routes decode encoded slashes; no file is served by its path.
     configuration.setUriCompliance(UriCompliance.UNSAFE);
     return new EmptyHostConnection(configuration);
   }
 
-  private static AbstractConnector connector(Server server, Listener listener) throws IOException {
+  private static AbstractConnector connector(Server server, Listener listener, HttpConnectionFactory http) throws IOException {
     return switch (listener) {
       case Listener.Unix(Path path, var group) -> {
         Files.deleteIfExists(path);
@@ -200,19 +216,19 @@ public final class HttpEndpoint implements AutoCloseable {
         if (Files.notExists(path.toAbsolutePath().getParent())) {
           Files.createDirectories(path.toAbsolutePath().getParent());
         }
-        UnixDomainServerConnector connector = new UnixDomainServerConnector(server, 1, 1, http());
+        UnixDomainServerConnector connector = new UnixDomainServerConnector(server, 1, 1, http);
         connector.setUnixDomainPath(path);
         connector.setAcceptQueueSize(QUEUE);
         yield connector;
       }
-      case Listener.Limited limited -> connector(server, limited.socket());
+      case Listener.Limited limited -> connector(server, limited.socket(), http);
       case Listener.TlsOrToken(Listener.Tls(String host, int port, SSLContext trust), BooleanSupplier hasTokens) ->
-          new TcpConnector(server, host, port, Optional.of(TcpConnector.tls(trust, true, hasTokens)), http());
-      case Listener.Passed() -> new InheritedSocket(server, http());
+          new TcpConnector(server, host, port, Optional.of(TcpConnector.tls(trust, true, hasTokens)), http);
+      case Listener.Passed() -> new InheritedSocket(server, http);
       case Listener.Tls(String host, int port, SSLContext trust) ->
-          new TcpConnector(server, host, port, Optional.of(TcpConnector.tls(trust, true)), http());
+          new TcpConnector(server, host, port, Optional.of(TcpConnector.tls(trust, true)), http);
       case Listener.Tcp(String host, int port, Optional<SSLContext> tls) ->
-          new TcpConnector(server, host, port, tls.map(context -> TcpConnector.tls(context, false)), http());
+          new TcpConnector(server, host, port, tls.map(context -> TcpConnector.tls(context, false)), http);
     };
   }
 

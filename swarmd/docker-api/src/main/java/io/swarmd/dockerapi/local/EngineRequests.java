@@ -81,10 +81,12 @@ final class EngineRequests {
   }
 
   private EngineRequest containers(EngineCall call, InputStream body, long length) {
-    EngineCall filtered = call.renamed("filters", "filters",
-        filters -> ShownContainers.filters(filters, () -> copies.clusterIds().orElse(Map.of())));
-    return new EngineRequest(filtered.address(), body, length,
-        Optional.of(found -> ShownContainers.shown(found, networks::of)));
+    if (!call.path().equals("/containers/json")) {
+      return new EngineRequest(call.address(), body, length, Optional.of(found -> ShownContainers.shown(found, networks::of)));
+    }
+    ContainerFilters filters = ContainerFilters.of(call, () -> copies.clusterIds().orElse(Map.of()));
+    return new EngineRequest(filters.call().address(), body, length,
+        Optional.of(found -> ShownContainers.shown(filters.select(found), networks::of)));
   }
 
   private EngineRequest prepare(EngineCall bare, boolean isNetworked, byte[] body) throws IOException {

@@ -1,8 +1,6 @@
 package io.swarmd.dockerapi.local;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarmd.model.expansion.SecretVariables;
@@ -12,17 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Replaces copied networks by the cluster's networks in the containers that an Engine lists, and hides secrets in them. */
 final class ShownContainers {
 
-  private static final JsonMapper JSON = new JsonMapper();
   private static final String OWN_OPTION = "swarmd.";
   private static final String ID = "NetworkID";
   private static final String OPTIONS = "DriverOpts";
-  private static final String FILTERED = "network";
 
   private ShownContainers() {}
 
@@ -71,34 +66,5 @@ final class ShownContainers {
         }
       }
     }
-  }
-
-  /**
-   * Adds the ids of the copies to filters that contain ids of the cluster's networks.
-   *
-   * @param clusterIds called only when there are such filters
-   */
-  static String filters(String text, Supplier<Map<String, String>> clusterIds) {
-    try {
-      if (JSON.readTree(text) instanceof ObjectNode filters && filters.has(FILTERED)) {
-        List<String> wanted = new ArrayList<>();
-        if (filters.path(FILTERED).isObject()) {
-          filters.path(FILTERED).fieldNames().forEachRemaining(wanted::add);
-        } else {
-          filters.path(FILTERED).forEach(value -> wanted.add(value.asText()));
-        }
-        ArrayNode both = filters.putArray(FILTERED);
-        wanted.forEach(both::add);
-        clusterIds.get().forEach((copy, id) -> {
-          if (wanted.stream().anyMatch(value -> !value.isEmpty() && id.startsWith(value))) {
-            both.add(copy);
-          }
-        });
-        return JSON.writeValueAsString(filters);
-      }
-    } catch (JsonProcessingException malformed) {
-      // The Engine reports the error.
-    }
-    return text;
   }
 }

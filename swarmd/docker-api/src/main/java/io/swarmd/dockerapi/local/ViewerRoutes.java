@@ -34,9 +34,10 @@ public final class ViewerRoutes {
   }
 
   private Reply list(Call call) {
-    return withNetworks(askForList(EngineCall.of("GET", call.target())
-        .renamed("filters", "filters", filters -> ShownContainers.filters(filters, () -> copies.clusterIds().orElse(Map.of())))
-        .address()));
+    ContainerFilters filters =
+        ContainerFilters.of(EngineCall.of("GET", call.target()), () -> copies.clusterIds().orElse(Map.of()));
+    Reply reply = withNetworks(askForList(filters.call().address()));
+    return reply instanceof Reply.Json(int status, JsonNode found) && status == 200 ? Reply.ok(filters.select(found)) : reply;
   }
 
   private Reply askForList(String target) {

@@ -18,12 +18,14 @@ import io.swarmd.dockerapi.local.CopiedNetworks;
 import io.swarmd.dockerapi.local.LocalEngine;
 import io.swarmd.dockerapi.object.NetworkRequest;
 import io.swarmd.dockerapi.object.NetworkShapes;
+import io.swarmd.dockerapi.object.OverlayMembers;
 import io.swarmd.dockerapi.shape.Member;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -41,8 +43,15 @@ public final class Networks {
   private final LocalEngine engine;
   private final CopiedNetworks copies;
   private final NetworkPruning pruning;
+  private final Function<String, OverlayMembers> members;
 
   public Networks(Managers managers, LocalEngine engine) {
+    this(managers, engine, _ -> OverlayMembers.NONE);
+  }
+
+  /** @param members of a network, by its id */
+  public Networks(Managers managers, LocalEngine engine, Function<String, OverlayMembers> members) {
+    this.members = members;
     this.managers = managers;
     this.references = new NetworkReferences(managers);
     this.engine = engine;
@@ -52,7 +61,7 @@ public final class Networks {
 
   public void routes(Routes routes) {
     routes.get("/networks", this::list).get("/networks/{id}", this::get).post("/networks/create", this::create)
-        .post("/networks/prune", call -> pruning.prune(call, shown())).delete("/networks/{id}", this::remove);
+        .post("/networks/prune", call -> pruning.prune(call, prunable())).delete("/networks/{id}", this::remove);
   }
 
   private Reply list(Call call) {
@@ -88,8 +97,13 @@ public final class Networks {
     }
   }
 
-  private List<ObjectNode> shown() {
-    return known().stream().filter(network -> !isPredefined(network)).map(NetworkShapes.NETWORK::toJson).toList();
+  /** On a worker, and without a leader, only the Engine's own networks are pruned. */
+  private List<ObjectNode> prunable() {
+    try {
+      return references.all().stream().filter(network -> !isPredefined(network)).map(NetworkShapes.NETWORK::toJson).toList();
+    } catch (Failure | StatusRuntimeException noManager) {
+      return List.of();
+    }
   }
 
   private static boolean isPredefined(Network network) {
@@ -112,6 +126,7 @@ public final class Networks {
 
   private Reply get(Call call) {
     String scope = call.text("scope");
+    boolean verbose = call.truth("verbose");
     Optional<Reply> own = local("GET", call);
     Optional<String> copied = own.flatMap(Networks::copied);
     if (own.isPresent() && copied.isEmpty()) {
@@ -126,6 +141,7 @@ public final class Networks {
     if (copies.containers(found) instanceof ObjectNode containers) {
       shown.set("Containers", containers);
     }
+    members.apply(found.getId()).addTo(shown, verbose);
     return Reply.ok(shown);
   }
 
@@ -175,7 +191,7 @@ public final class Networks {
       throw new Failure(403, name + " is a pre-defined network and cannot be created");
     }
     if ((isLocal ? known() : references.all()).stream()
-        .anyMatch(network -> network.getSpec().getAnnotations().getName().equals(name))) {
+        .anyMatch(network -> network.getSpec().getAnnotations().getName().equals(name)) || !isLocal && isLocalName(name)) {
       throw new Failure(409, "network with name " + name + " already exists");
     }
     if (isLocal) {
@@ -186,6 +202,13 @@ public final class Networks {
     String id = managers.control().createNetwork(
         CreateNetworkRequest.newBuilder().setSpec(NetworkRequest.read(call.body())).build()).getNetwork().getId();
     return new Reply.Json(201, JsonNodeFactory.instance.objectNode().put("Id", id).put("Warning", ""));
+  }
+
+  /** This node's Engine could not copy a network with the name of one of its own, so it would reject every task in it. */
+  private boolean isLocalName(String name) {
+    return engine.show("/networks/" + URLEncoder.encode(name, StandardCharsets.UTF_8))
+        .filter(network -> name.equals(network.path("Name").textValue()))
+        .filter(network -> !CopiedNetworks.isCopy(network) && !network.path("Scope").asText().equals(SCOPE)).isPresent();
   }
 
   private static String text(Call call, String member) {

@@ -44,7 +44,7 @@ public final class NetworkRequest {
       throw new BodyFault("a network of the cluster cannot be config-only (ConfigOnly): create that on the nodes' Engines");
     }
     if (Member.find(body, "EnableIPv4").filter(wanted -> !wanted.asBoolean(true)).isPresent()) {
-      throw new BodyFault("a network of the cluster cannot be without IPv4: EnableIPv4 must not be false");
+      throw new BodyFault("IPv4 cannot be disabled in a Swarm scoped network: EnableIPv4 must not be false");
     }
     NetworkSpec.Builder spec = ((NetworkSpec) FLAGS.fromJson(body)).toBuilder();
     Driver driver = (Driver) DRIVER.fromJson(body);

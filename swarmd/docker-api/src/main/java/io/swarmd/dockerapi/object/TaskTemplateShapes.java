@@ -183,7 +183,6 @@ final class TaskTemplateShapes {
     public void read(JsonNode json, Message.Builder builder, FieldLocation place) {
       TaskSpec.Builder task = (TaskSpec.Builder) builder;
       Optional<JsonNode> sent = Member.find(json, NAME);
-      boolean wasShownForProcesses = task.getContainer().getPidsLimit() != 0;
       Optional<JsonNode> most = sent.flatMap(all -> Member.find(all, LIMITS)).flatMap(all -> Member.find(all, PROCESSES));
       if (task.hasContainer() && place.knows(SINCE)) {
         task.getContainerBuilder().setPidsLimit(most.map(TaskResources::number).orElse(0L));
@@ -193,7 +192,7 @@ final class TaskTemplateShapes {
       task.clearResources();
       sent.map(all -> requirements.onto(stored.orElse(ResourceRequirements.getDefaultInstance()), all, here))
           .or(() -> requirements.whenAbsent(stored, here)).map(ResourceRequirements.class::cast)
-          .flatMap(all -> wasShownForProcesses || most.isPresent() ? own(all, stored) : Optional.of(all))
+          .flatMap(all -> task.getContainer().getPidsLimit() != 0 ? own(all, stored) : Optional.of(all))
           .ifPresent(task::setResources);
     }
 

@@ -2,6 +2,7 @@ package io.swarmd.dockerapi.swarm;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.dockerapi.object.OverlayMembers;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -83,5 +84,10 @@ public final class NodeGate implements NodeLife {
   @Override
   public Optional<String> registryLogin(String image) {
     return node.registryLogin(image);
+  }
+
+  @Override
+  public OverlayMembers overlayMembers(String networkId) {
+    return node.overlayMembers(networkId);
   }
 }

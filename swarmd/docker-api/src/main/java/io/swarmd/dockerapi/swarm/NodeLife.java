@@ -2,6 +2,7 @@ package io.swarmd.dockerapi.swarm;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Channel;
+import io.swarmd.dockerapi.object.OverlayMembers;
 import java.util.List;
 import java.util.Optional;
 
@@ -107,5 +108,10 @@ public interface NodeLife {
   /** Returns the cluster's login for the registry of an image, as the header X-Registry-Auth has it. It is for the Engine alone. */
   default Optional<String> registryLogin(String image) {
     return Optional.empty();
+  }
+
+  /** Returns the members of a network that this node carries traffic for. */
+  default OverlayMembers overlayMembers(String networkId) {
+    return OverlayMembers.NONE;
   }
 }

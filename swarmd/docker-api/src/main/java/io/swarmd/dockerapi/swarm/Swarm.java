@@ -45,7 +45,7 @@ public final class Swarm {
 
   public void routes(Routes routes) {
     routes.get("/swarm", call -> Reply.ok(ClusterShapes.withTokens(cluster())))
-        .post("/swarm/init", this::found).post("/swarm/join", this::join)
+        .post("/swarm/init", withDockerFlags(this::found)).post("/swarm/join", withDockerFlags(this::join))
         .post("/swarm/leave", call -> {
           node.leave(call.on("force"));
           return Reply.ok();
@@ -56,6 +56,16 @@ public final class Swarm {
           onManager.run();
           return Reply.ok();
         });
+  }
+
+  private static Routes.Handler withDockerFlags(Routes.Handler handler) {
+    return call -> {
+      try {
+        return handler.answer(call);
+      } catch (Failure failure) {
+        throw DockerFlags.reword(failure);
+      }
+    };
   }
 
   private Cluster cluster() {

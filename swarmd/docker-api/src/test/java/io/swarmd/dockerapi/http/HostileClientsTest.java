@@ -217,9 +217,11 @@ class HostileClientsTest {
 
   @Test
   void headersHaveALimit() throws IOException {
-    assertThat(ask("GET /things HTTP/1.1\r\nX: " + "x".repeat(1 << 16))).startsWith("HTTP/1.1 431");
-    assertThat(ask("GET /things HTTP/1.1" + "\r\nX: y".repeat(10_000))).startsWith("HTTP/1.1 431");
-    assertThat(ask("GET /" + "x".repeat(1 << 16) + " HTTP/1.1")).startsWith("HTTP/1.1 414");
+    String spec = "x".repeat(400 << 10);
+    assertThat(ask("GET /things?spec=" + spec + " HTTP/1.1\r\nX: " + spec)).startsWith("HTTP/1.1 200");
+    assertThat(ask("GET /things HTTP/1.1\r\nX: " + "x".repeat(1 << 20))).startsWith("HTTP/1.1 431");
+    assertThat(ask("GET /things HTTP/1.1" + "\r\nX: y".repeat(200_000))).startsWith("HTTP/1.1 431");
+    assertThat(ask("GET /" + "x".repeat(1 << 20) + " HTTP/1.1")).startsWith("HTTP/1.1 414");
   }
 
   @Test

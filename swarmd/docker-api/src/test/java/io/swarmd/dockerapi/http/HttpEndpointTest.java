@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.swarmd.dockerapi.http.FrontHandler.Body;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -192,5 +193,14 @@ class HttpEndpointTest {
   void socketIsOpenToOwnerAndGroupOnly() throws IOException {
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve("s"))))
         .isEqualTo("rw-rw----");
+  }
+
+  @Test
+  void aPortForAllClientsAcceptsOnlySmallHeaders() throws IOException {
+    var listener = new HttpEndpoint.Listener.Tcp("127.0.0.1", 0, Optional.empty());
+    try (HttpEndpoint open = HttpEndpoint.start(List.of(listener), new Routes(), Map.of());
+        SocketChannel client = SocketChannel.open(new InetSocketAddress("127.0.0.1", open.port()))) {
+      assertThat(UnixRequest.exchange(client, "GET / HTTP/1.0\r\nX: " + "x".repeat(33 << 10) + "\r\n\r\n")).contains(" 431 ");
+    }
   }
 }

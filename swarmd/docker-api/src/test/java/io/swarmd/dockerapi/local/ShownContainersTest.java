@@ -29,13 +29,4 @@ class ShownContainersTest {
     assertThat(shown("[{'NetworkSettings':{'Networks':{'back':{'NetworkID':'copy2'},'bridge':{'NetworkID':'b'}}}}]"))
         .isEqualTo("[{'NetworkSettings':{'Networks':{'back':{'NetworkID':'id2'},'bridge':{'NetworkID':'b'}}}}]");
   }
-
-  @Test
-  void networkFilterIncludesTheCopy() {
-    for (String filters : new String[] {"{\"network\":[\"id1\"]}", "{\"network\":{\"id1\":true}}"}) {
-      assertThat(ShownContainers.filters(filters, () -> COPIES)).isEqualTo("{\"network\":[\"id1\",\"copy1\"]}");
-    }
-    assertThat(ShownContainers.filters("{\"label\":[\"a\"]}", Map::of)).isEqualTo("{\"label\":[\"a\"]}");
-    assertThat(ShownContainers.filters("nonsense", Map::of)).isEqualTo("nonsense");
-  }
 }

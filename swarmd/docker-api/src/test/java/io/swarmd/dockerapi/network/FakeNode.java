@@ -9,6 +9,8 @@ import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.ControlGrpc;
+import io.swarmd.api.CreateNetworkRequest;
+import io.swarmd.api.CreateNetworkResponse;
 import io.swarmd.api.GetNetworkRequest;
 import io.swarmd.api.GetNetworkResponse;
 import io.swarmd.api.ListNetworksRequest;
@@ -23,6 +25,7 @@ import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.dockerapi.http.UnixRequest;
 import io.swarmd.dockerapi.local.LocalEngine;
+import io.swarmd.dockerapi.swarm.SwarmRefusal;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -43,6 +46,7 @@ final class FakeNode implements AutoCloseable {
   /** The ids of the cluster's networks that services use. */
   final List<String> used = new CopyOnWriteArrayList<>();
   volatile boolean hasLeader = true;
+  volatile boolean isWorker;
 
   private final Path directory = Files.createTempDirectory("api");
   private final UnixRequest requests = new UnixRequest(directory.resolve("s"));
@@ -65,8 +69,20 @@ final class FakeNode implements AutoCloseable {
     own.get("/_ping", call -> new Reply.Text(200, "OK", Map.of()));
     played = HttpEndpoint.start(listeners("engine"), own, Map.of("Api-Version", "1.41"));
     Routes routes = new Routes();
-    new Networks(new Managers(() -> channel), LocalEngine.at("unix://" + directory.resolve("engine"))).routes(routes);
+    new Networks(new Managers(this::manager), LocalEngine.at("unix://" + directory.resolve("engine"))).routes(routes);
     endpoint = HttpEndpoint.start(listeners("s"), routes, Map.of());
+  }
+
+  private ManagedChannel manager() {
+    if (isWorker) {
+      throw SwarmRefusal.IS_WORKER.failure();
+    }
+    return channel;
+  }
+
+  /** Returns head and body of the response. */
+  String createOverlay(String name) throws IOException {
+    return requests.ask("POST /networks/create", "application/json", "{\"Driver\":\"overlay\",\"Name\":\"" + name + "\"}");
   }
 
   private List<HttpEndpoint.Listener> listeners(String socket) {
@@ -114,6 +130,11 @@ final class FakeNode implements AutoCloseable {
     public void getNetwork(GetNetworkRequest request, StreamObserver<GetNetworkResponse> observer) {
       answer(observer, GetNetworkResponse.newBuilder().setNetwork(cluster.stream()
           .filter(network -> network.getId().equals(request.getNetworkId())).findFirst().orElseThrow()).build());
+    }
+
+    @Override
+    public void createNetwork(CreateNetworkRequest request, StreamObserver<CreateNetworkResponse> observer) {
+      answer(observer, CreateNetworkResponse.getDefaultInstance());
     }
 
     @Override

@@ -151,4 +151,18 @@ class NetworksTest {
   void malformedTimeIsRefused(String text) {
     assertThatThrownBy(() -> Until.parse(text, Instant.EPOCH)).hasMessageContaining("until=" + text);
   }
+
+  @Test
+  void aWorkerPrunesItsOwnNetworks() throws IOException {
+    node.isWorker = true;
+    assertThat(node.ask("POST /networks/prune")).isEqualTo("200 {'NetworksDeleted':['near']}");
+  }
+
+  @Test
+  void namesOfLocalNetworksAreTaken() throws IOException {
+    node.cluster.clear();
+    assertThat(node.createOverlay("near")).startsWith("HTTP/1.1 409").contains("network with name near already exists");
+    assertThat(node.createOverlay("e1")).as("an id").startsWith("HTTP/1.1 201");
+    assertThat(node.createOverlay("ov")).as("the copy of a removed network").startsWith("HTTP/1.1 201");
+  }
 }
