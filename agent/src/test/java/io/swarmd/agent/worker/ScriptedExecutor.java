@@ -6,6 +6,7 @@ import io.swarmd.agent.exec.TaskDependencies;
 import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.agent.exec.TaskLogs;
 import io.swarmd.agent.network.NetworkListener;
+import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.EncryptionKey;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
@@ -35,6 +36,7 @@ public final class ScriptedExecutor implements TaskExecutor, NetworkListener {
   public final Map<String, ScriptedLogs> logs = new HashMap<>();
   /** Who hears of the progress of each task. */
   public final Map<String, Consumer<String>> progress = new HashMap<>();
+  public Optional<ContainerStatus> container = Optional.empty();
   public Optional<RuntimeException> refusal = Optional.empty();
   private final Map<String, CompletableFuture<Void>> answers = new HashMap<>();
 
@@ -107,6 +109,11 @@ public final class ScriptedExecutor implements TaskExecutor, NetworkListener {
     @Override
     public void update(Task task) {
       calls.add("update " + id);
+    }
+
+    @Override
+    public Optional<ContainerStatus> containerStatus() {
+      return container;
     }
 
     @Override

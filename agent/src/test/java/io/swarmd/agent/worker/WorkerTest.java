@@ -85,6 +85,17 @@ class WorkerTest {
   }
 
   @Test
+  void aContainerFoundDuringTheStartIsReported() {
+    executor.answer("start a");
+    apply(complete("1", assigned("a")));
+    executor.container = Optional.of(ContainerStatus.newBuilder().setContainerId("c1").build());
+    executor.progress.get("a").accept("starting");
+    environment.runDue();
+    expect("a", TaskState.STARTING, "starting", "");
+    assertThat(last("a").getContainer().getContainerId()).isEqualTo("c1");
+  }
+
+  @Test
   void aLongPreparationSaysHowFarItIs() {
     var prepared = executor.answer("prepare a");
     apply(complete("1", assigned("a")));

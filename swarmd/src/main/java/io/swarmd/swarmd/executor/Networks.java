@@ -18,6 +18,7 @@ import io.swarmd.network.mesh.Mesh;
 import io.swarmd.network.names.NameServer;
 import io.swarmd.network.overlay.MachineAddresses;
 import io.swarmd.network.state.ClusterNetworks;
+import io.swarmd.network.state.NetworkMembers;
 import io.swarmd.network.tunnel.TunnelSettings;
 import io.swarmd.swarmd.flags.DataPath;
 import io.swarmd.swarmd.flags.TunnelOptions;
@@ -25,6 +26,7 @@ import io.swarmd.swarmd.gossip.GossipMembers;
 import io.swarmd.swarmd.gossip.WorkerGossip;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -98,7 +100,9 @@ public final class Networks {
   /** Returns the members of a network, as the managers last sent them. */
   public OverlayMembers members(String networkId) {
     ClusterNetworks known = state;
-    return new OverlayMembers(known.nodes(), known.members(networkId).endpoints(), known.members(networkId).services());
+    NetworkMembers members = known.members(networkId);
+    return new OverlayMembers(known.nodes(), members.endpoints(), members.services(),
+        members.network().map(network -> network.getNetwork().getDriverState().getOptionsMap()).orElse(Map.of()));
   }
 
   /** Sets what to call when this node's description has changed and should be reported at once. */

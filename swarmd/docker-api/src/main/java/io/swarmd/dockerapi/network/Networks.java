@@ -20,6 +20,7 @@ import io.swarmd.dockerapi.object.NetworkRequest;
 import io.swarmd.dockerapi.object.NetworkShapes;
 import io.swarmd.dockerapi.object.OverlayMembers;
 import io.swarmd.dockerapi.shape.Member;
+import io.swarmd.dockerapi.swarm.SwarmRefusal;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -37,6 +38,8 @@ public final class Networks {
   /** Label of the cluster's counterparts of networks that each Engine has, such as {@code bridge}. */
   private static final String PREDEFINED = "com.docker.swarm.predefined";
   private static final Set<String> PREDEFINED_NAMES = Set.of("bridge", "host", "none", "default");
+  /** The errors of nodes that are no managers, as opposed to managers that cannot answer now. */
+  private static final Set<String> NO_MANAGER = Set.of(SwarmRefusal.IS_WORKER.text(), SwarmRefusal.NOT_IN_SWARM.text());
 
   private final Managers managers;
   private final NetworkReferences references;
@@ -187,12 +190,12 @@ public final class Networks {
     String driver = text(call, "Driver");
     boolean isLocal = !driver.equals("overlay") && !text(call, "Scope").equals(SCOPE);
     String name = text(call, "Name");
-    if (PREDEFINED_NAMES.contains(name)) {
-      throw new Failure(403, name + " is a pre-defined network and cannot be created");
-    }
-    if ((isLocal ? known() : references.all()).stream()
+    if ((isLocal ? known() : allForCreate()).stream()
         .anyMatch(network -> network.getSpec().getAnnotations().getName().equals(name)) || !isLocal && isLocalName(name)) {
       throw new Failure(409, "network with name " + name + " already exists");
+    }
+    if (PREDEFINED_NAMES.contains(name)) {
+      throw new Failure(403, name + " is a pre-defined network and cannot be created");
     }
     if (isLocal) {
       return engine.ask("POST", call.target(), Optional.of(call.body())).orElseThrow(() -> new Failure(501,
@@ -204,11 +207,24 @@ public final class Networks {
     return new Reply.Json(201, JsonNodeFactory.instance.objectNode().put("Id", id).put("Warning", ""));
   }
 
+  /** Outside a manager, Docker rejects this one call with 403, and all others about the cluster with 503. */
+  private List<Network> allForCreate() {
+    try {
+      return references.all();
+    } catch (Failure noManager) {
+      throw NO_MANAGER.contains(noManager.getMessage()) ? new Failure(403, noManager.getMessage()) : noManager;
+    }
+  }
+
   /** This node's Engine could not copy a network with the name of one of its own, so it would reject every task in it. */
   private boolean isLocalName(String name) {
-    return engine.show("/networks/" + URLEncoder.encode(name, StandardCharsets.UTF_8))
-        .filter(network -> name.equals(network.path("Name").textValue()))
-        .filter(network -> !CopiedNetworks.isCopy(network) && !network.path("Scope").asText().equals(SCOPE)).isPresent();
+    return enginesOwn(name).filter(network -> name.equals(network.path("Name").textValue()))
+        .filter(network -> !network.path("Scope").asText().equals(SCOPE)).isPresent();
+  }
+
+  private Optional<JsonNode> enginesOwn(String reference) {
+    return engine.show("/networks/" + URLEncoder.encode(reference, StandardCharsets.UTF_8))
+        .filter(network -> !CopiedNetworks.isCopy(network));
   }
 
   private static String text(Call call, String member) {
@@ -218,8 +234,9 @@ public final class Networks {
   private Reply remove(Call call) {
     requireLeaderUnlessOwn(call);
     return local("DELETE", call).orElseGet(() -> {
-      managers.control().removeNetwork(
-          RemoveNetworkRequest.newBuilder().setNetworkId(find(call, call.variable("id")).getId()).build());
+      // Looked up first, so that a missing network is 404 on a worker too.
+      String id = find(call, call.variable("id")).getId();
+      managers.control().removeNetwork(RemoveNetworkRequest.newBuilder().setNetworkId(id).build());
       return new Reply.Empty(204);
     });
   }
@@ -228,11 +245,8 @@ public final class Networks {
   private void requireLeaderUnlessOwn(Call call) {
     try {
       references.all();
-    } catch (Failure noManager) {
-      // Only the Engine's own networks exist here.
-    } catch (StatusRuntimeException noLeader) {
-      if (engine.show("/networks/" + URLEncoder.encode(call.variable("id"), StandardCharsets.UTF_8)).map(Reply::ok)
-          .filter(shown -> copied(shown).isEmpty()).isEmpty()) {
+    } catch (Failure | StatusRuntimeException noLeader) {
+      if (!NO_MANAGER.contains(noLeader.getMessage()) && enginesOwn(call.variable("id")).isEmpty()) {
         throw noLeader;
       }
     }

@@ -15,14 +15,16 @@ import java.util.stream.Stream;
  * @param nodes by id; may include nodes of other networks
  * @param endpoints by task id
  * @param services by id
+ * @param options of the driver, which the Engine's copy on a worker lacks
  */
-public record OverlayMembers(
-    Map<String, NetworkNode> nodes, Map<String, NetworkEndpoint> endpoints, Map<String, NetworkService> services) {
+public record OverlayMembers(Map<String, NetworkNode> nodes, Map<String, NetworkEndpoint> endpoints,
+    Map<String, NetworkService> services, Map<String, String> options) {
 
-  public static final OverlayMembers NONE = new OverlayMembers(Map.of(), Map.of(), Map.of());
+  public static final OverlayMembers NONE = new OverlayMembers(Map.of(), Map.of(), Map.of(), Map.of());
 
   /** Adds {@code Peers}, and if verbose {@code Services}, to a network. As in Docker, empty ones are left out. */
   public void addTo(ObjectNode network, boolean verbose) {
+    options.forEach(network.withObjectProperty("Options")::put);
     Stream<String> peers = network.path("Ingress").asBoolean() ? nodes.keySet().stream()
         : endpoints.values().stream().map(NetworkEndpoint::getNodeId).distinct();
     peers.filter(this::isReady).sorted()
