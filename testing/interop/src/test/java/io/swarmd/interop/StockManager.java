@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** An Engine that manages a swarm on the machine {@code stock}, to which more machines can be added. */
-final class StockManager implements AutoCloseable {
+public final class StockManager implements AutoCloseable {
 
   /** A worker that starts again keeps its tasks only if it is back within three of these periods. */
   static final String HEARTBEAT = "20s";
@@ -36,11 +36,11 @@ final class StockManager implements AutoCloseable {
     channel = ControlSocket.channel(engine.controlSocket()).build();
   }
 
-  static StockManager start() throws IOException {
+  public static StockManager start() throws IOException {
     return new StockManager(Folder.create());
   }
 
-  Engine engine() {
+  public Engine engine() {
     return engine;
   }
 
@@ -62,6 +62,14 @@ final class StockManager implements AutoCloseable {
   Engine another(String name) {
     Engine other = new Engine(lan.machine(name), folder.path().resolve(name));
     EngineImage.importInto(other);
+    return other;
+  }
+
+  /** Joins another Engine as a worker, and waits until it is ready. */
+  public Engine joinEngine(String name) {
+    Engine other = another(name);
+    Commands.joinedOrJoining(other.join(swarm().tokens().getWorker(), lan.address(other.machine()), address()));
+    swarm().awaitReady(name);
     return other;
   }
 
