@@ -152,6 +152,12 @@ public final class SavedImages {
         .map(Map.Entry::getKey).min(Comparator.naturalOrder());
   }
 
+  /** The id of the image with this config, if it was ever here. Other Engines take the config's digest as the id. */
+  public Optional<String> idByConfig(String configDigest) {
+    return known.entrySet().stream().filter(entry -> entry.getValue().text().contains(configDigest))
+        .filter(entry -> entry.getValue().settings().equals(configDigest)).map(Map.Entry::getKey).min(Comparator.naturalOrder());
+  }
+
   /** Forgets an image that the Engine no longer has. */
   public void forget(String id) {
     known.remove(id);

@@ -13,6 +13,7 @@ import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeAssignment;
 import io.swarmd.api.VolumePublishStatus.State;
 import io.swarmd.dispatcher.secret.ProvidedSecrets;
+import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.Sticky;
@@ -70,8 +71,9 @@ final class AssignmentSet {
       acquire(task.getId(), Dependency.of(task, provided), view);
     }
     if (changed) {
+      Task sent = ResolvedImages.forNodes(withManagerSocket(SlotVolumes.named(task), view));
       change(new Item(Task.class, task.getId()), AssignmentAction.UPDATE,
-          Assignment.newBuilder().setTask(ClusterLogins.addTo(withManagerSocket(SlotVolumes.named(task), view), view)).build());
+          Assignment.newBuilder().setTask(ClusterLogins.addTo(sent, view)).build());
     }
   }
 

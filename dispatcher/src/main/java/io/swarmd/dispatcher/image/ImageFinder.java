@@ -138,8 +138,8 @@ public final class ImageFinder implements AutoCloseable {
     } else if (isPulling) {
       known = known.with(new RegistryState.Unasked());
     }
-    // A node that has an image with this digest does not ask.
-    return search.wanted.isPinned() ? known.withoutCopy(asker.nodeId()) : known;
+    // A node that has an image with this digest does not ask. An older node does not know the id, and asks anyway.
+    return search.wanted.isPinned() && !search.wanted.isId() ? known.withoutCopy(asker.nodeId()) : known;
   }
 
   private void proceed(Search search, Asker asker) {
@@ -156,7 +156,9 @@ public final class ImageFinder implements AutoCloseable {
     KnownImage usable = SourceRules.withoutCycles(search.known,
         searches.values().stream().flatMap(each -> each.known.transfers().values().stream()), asker.nodeId());
     Step usual = SourceRules.next(usable, search.wanted.isPinned(), asker.nodeId(), asker.failed(), now);
-    switch (isInUpdate(asker.taskId(), view) ? SourceRules.inUpdate(usual, asker.wasRefused()) : usual) {
+    Step step = search.wanted.isId() ? SourceRules.withoutRegistry(usual, usable, now)
+        : isInUpdate(asker.taskId(), view) ? SourceRules.inUpdate(usual, asker.wasRefused()) : usual;
+    switch (step) {
       case Step.Keep keep -> tell(asker, found(source(asker.nodeId(),
           search.known.copies().get(asker.nodeId()).toBuilder().clearManifest().build(), view)));
       case Step.Take take -> offer(search, asker, take.nodeId());
@@ -168,7 +170,7 @@ public final class ImageFinder implements AutoCloseable {
         tell(asker, FindImageResponse.newBuilder().setAskRegistry(AskRegistry.getDefaultInstance()).build());
       }
       case Step.UseSpare spare -> {
-        search.known = search.known.withCopies(SourceRules.lastPulled(search.known.spare())).asked(Map.of(), now);
+        search.known = search.known.withCopies(TagChoice.preferred(search.known.spare(), view)).asked(Map.of(), now);
         proceed(search, asker);
       }
       case Step.Wait wait -> tell(asker, waiting(wait.waitsFor().isEmpty() ? wait.reason()
@@ -226,15 +228,11 @@ public final class ImageFinder implements AutoCloseable {
         new NodeQuery<>(ImageCall.newBuilder().setDescribe(question).build(), ImageDescription.parser(), BRIEF);
     whileWaiting(search, asker, query.askAll(NodeQuery.askable(view).stream().map(Node::getId).toList(), nodes),
         (outcomes, impossible) -> {
-          Map<String, ImageDescription> found = new HashMap<>();
-          outcomes.forEach((nodeId, outcome) -> {
-            if (outcome.isAnswer() && !outcome.answer().getId().isEmpty() && search.wanted.fits(outcome.answer())) {
-              found.put(nodeId, outcome.answer());
-            }
-          });
+          Map<String, ImageDescription> found = new HashMap<>(TagChoice.found(outcomes));
+          found.values().removeIf(image -> !search.wanted.fits(image));
           long now = environment.monotonicNanos();
           search.known = search.wanted.isPinned() ? search.known.withCopies(found).asked(Map.of(), now)
-              : search.known.withCopies(SourceRules.lastBuilt(found)).asked(found, now);
+              : search.known.withCopies(TagChoice.beforeRegistry(search.wanted.reference(), found, view)).asked(found, now);
         });
   }
 

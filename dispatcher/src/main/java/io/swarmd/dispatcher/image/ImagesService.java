@@ -39,13 +39,13 @@ import io.swarmd.store.Table;
 import io.swarmd.store.image.UnneededImages;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /** The Images service, on every manager (dispatch sheet, 13.2). */
 public final class ImagesService extends ImagesGrpc.ImagesImplBase {
@@ -87,9 +87,10 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
   public void describe(DescribeImageRequest request, StreamObserver<DescribeImageResponse> answer) {
     List<String> asked = request.getNodeId().isEmpty()
         ? NodeQuery.askable(store.view()).stream().map(Node::getId).toList() : List.of(request.getNodeId());
+    String managerId = Caller.current().nodeId();
     describing(request.toBuilder().setBrief(true).build(), SHORT_TIMEOUT).askAll(asked, nodes)
         .thenCompose(outcomes -> {
-          List<CompletableFuture<Optional<ImageDescription>>> whole = newestOfEachPlatform(outcomes).entrySet().stream()
+          List<CompletableFuture<Optional<ImageDescription>>> whole = preferredOfEachPlatform(outcomes, managerId).stream()
               .map(found -> request.getBrief() || found.getValue().getFromRegistry()
                   ? CompletableFuture.completedFuture(Optional.of(withDigest(found.getValue(), request.getReference())))
                   : whole(found.getKey(), found.getValue())).toList();
@@ -112,21 +113,20 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
   /** Empty if the node fails meanwhile. */
   private CompletableFuture<Optional<ImageDescription>> whole(String nodeId, ImageDescription brief) {
     return describing(DescribeImageRequest.newBuilder().setReference(brief.getId()).build(), LONG_TIMEOUT).ask(nodeId, nodes)
-        .thenApply(image -> Optional.of(image).filter(found -> !found.getManifest().isEmpty()))
+        .thenApply(image -> Optional.of(image).filter(found -> !found.getManifest().isEmpty())
+            .map(found -> found.toBuilder().setTaggedBySwarmd(brief.getTaggedBySwarmd()).build()))
         .exceptionally(failure -> Optional.empty());
   }
 
   /** Returns one node for each platform. */
-  private static Map<String, ImageDescription> newestOfEachPlatform(Map<String, Outcome<ImageDescription>> outcomes) {
-    Map<String, Map.Entry<String, ImageDescription>> newest = new HashMap<>();
-    outcomes.forEach((nodeId, outcome) -> {
-      if (outcome.isAnswer() && !outcome.answer().getId().isEmpty()) {
-        ImageDescription image = outcome.answer();
-        newest.merge(image.getOs() + "/" + image.getArchitecture() + "/" + image.getVariant(), Map.entry(nodeId, image),
-            (one, other) -> one.getValue().getCreatedSeconds() >= other.getValue().getCreatedSeconds() ? one : other);
-      }
-    });
-    return newest.values().stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+  private Collection<Map.Entry<String, ImageDescription>> preferredOfEachPlatform(
+      Map<String, Outcome<ImageDescription>> outcomes, String managerId) {
+    Map<String, Map.Entry<String, ImageDescription>> preferred = new LinkedHashMap<>();
+    for (Map.Entry<String, ImageDescription> copy : TagChoice.ranked(TagChoice.found(outcomes), managerId, store.view())) {
+      ImageDescription image = copy.getValue();
+      preferred.putIfAbsent(image.getOs() + "/" + image.getArchitecture() + "/" + image.getVariant(), copy);
+    }
+    return preferred.values();
   }
 
   @Override

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * The leader's state for an image that some task waits for. Immutable.
  *
  * @param copies the nodes that have it, with what they said of it; nothing yet if that is only known from their tasks
- * @param spare copies from a registry, which may be outdated: used only if the registry does not give the image
+ * @param spare what nodes have under the tag: used only if the registry does not give the image
  * @param transfers from node to node, by the task that waits for the end
  * @param silent the nodes that serve nobody while they still receive
  * @param registry what is going on between the registry and one of the nodes

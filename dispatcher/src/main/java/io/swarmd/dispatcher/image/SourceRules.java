@@ -1,6 +1,5 @@
 package io.swarmd.dispatcher.image;
 
-import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.dispatcher.image.KnownImage.RegistryState;
 import io.swarmd.dispatcher.image.KnownImage.Transfer;
 import io.swarmd.model.image.RegistryRefusal;
@@ -9,7 +8,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -44,7 +42,7 @@ final class SourceRules {
 
     record AskRegistry() implements Step {}
 
-    /** The registry does not help: outdated copies count from now on. */
+    /** The registry does not help: the copies of nodes count from now on. */
     record UseSpare() implements Step {}
 
     /** @param waitsFor the nodes that are getting the image first; empty if there is another reason */
@@ -94,6 +92,16 @@ final class SourceRules {
       default -> "";
     };
     return reason.isEmpty() ? usual : hasAsked ? new Step.Fail(reason) : new Step.AskRegistry();
+  }
+
+  /** The step for an image that only nodes can have. Whatever the registry has under its tag is another image. */
+  static Step withoutRegistry(Step usual, KnownImage image, long nowNanos) {
+    if (!(usual instanceof Step.AskRegistry)) {
+      return usual;
+    }
+    return nowNanos - image.askedNanos().orElseThrow() >= ASK_NODES_AGAIN.toNanos() ? new Step.AskAllNodes()
+        : new Step.Wait(List.of(), "no node has the image that the tag was resolved to: update the service with --force",
+            LONGEST_WAIT_SECONDS);
   }
 
   /** No node gives the image. */
@@ -189,26 +197,5 @@ final class SourceRules {
       case RegistryState.Pulling pulling -> pulling.failures();
       case RegistryState.Failed failed -> failed.failures();
     };
-  }
-
-  /**
-   * The copies that count for a tag: those of the image that was built last. Copies from a registry may be outdated and do not
-   * count.
-   */
-  static Map<String, ImageDescription> lastBuilt(Map<String, ImageDescription> found) {
-    return newest(found, false);
-  }
-
-  /** The same of copies from a registry. */
-  static Map<String, ImageDescription> lastPulled(Map<String, ImageDescription> found) {
-    return newest(found, true);
-  }
-
-  private static Map<String, ImageDescription> newest(Map<String, ImageDescription> found, boolean fromRegistry) {
-    Optional<ImageDescription> newest = found.values().stream().filter(image -> image.getFromRegistry() == fromRegistry)
-        .max(Comparator.comparingLong(ImageDescription::getCreatedSeconds).thenComparing(ImageDescription::getId));
-    return newest.map(image -> found.entrySet().stream().filter(copy -> copy.getValue().getId().equals(image.getId()))
-            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)))
-        .orElse(Map.of());
   }
 }

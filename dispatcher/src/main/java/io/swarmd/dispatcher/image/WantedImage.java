@@ -1,18 +1,21 @@
 package io.swarmd.dispatcher.image;
 
+import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Node;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.model.image.ImageName;
+import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.platform.PlatformMatch;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * The image that a task needs. Tasks with equal ones get the same image.
  *
- * @param reference as the service names it
+ * @param reference with the digest, or the id instead, if managers have resolved the tag
  * @param version empty if the reference always means the same image
  * @param architecture as images name it; empty if the node does not say
  */
@@ -29,10 +32,23 @@ record WantedImage(String reference, Optional<Version> version, String architect
   }
 
   static WantedImage of(Task task, Node node) {
-    String reference = task.getSpec().getContainer().getImage();
-    boolean isPinned = reference.startsWith(ID) || ImageName.of(reference).hasDigest();
-    return new WantedImage(reference, isPinned ? Optional.empty() : Optional.of(Version.of(task)),
-        PlatformMatch.normalisedArchitecture(node.getDescription().getPlatform().getArchitecture()));
+    ContainerSpec container = task.getSpec().getContainer();
+    String architecture = PlatformMatch.normalisedArchitecture(node.getDescription().getPlatform().getArchitecture());
+    List<String> resolvedFor = container.getResolvedImage().getArchitecturesList();
+    // Nodes of another architecture may have their own build under the tag.
+    String reference = architecture.isEmpty() || resolvedFor.isEmpty() || resolvedFor.contains(architecture)
+        ? ResolvedImages.exactReference(container) : container.getImage();
+    boolean isPinned = isId(reference) || ImageName.of(reference).hasDigest();
+    return new WantedImage(reference, isPinned ? Optional.empty() : Optional.of(Version.of(task)), architecture);
+  }
+
+  /** No registry can be asked for an id. */
+  static boolean isId(String reference) {
+    return reference.startsWith(ID);
+  }
+
+  boolean isId() {
+    return isId(reference);
   }
 
   boolean isPinned() {
@@ -41,7 +57,7 @@ record WantedImage(String reference, Optional<Version> version, String architect
 
   /** Whether a task was told to run the same image, on whatever architecture. */
   boolean isOf(Task task) {
-    String image = task.getSpec().getContainer().getImage();
+    String image = ResolvedImages.pullReference(task.getSpec().getContainer());
     return version.map(own -> own.equals(Version.of(task))).orElseGet(() -> image.equals(reference)
         || !reference.startsWith(ID) && image.endsWith("@" + ImageName.of(reference).digest()));
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.swarmd.api.Node;
+import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
@@ -58,8 +59,9 @@ class ImageFinderTest {
     }
   }
 
-  private static Node node(String id, String architecture) {
+  static Node node(String id, String architecture) {
     Node.Builder node = Samples.node(id, NodeStatus.State.READY).toBuilder();
+    node.setRole(id.equals("n1") ? NodeRole.MANAGER : NodeRole.WORKER);
     node.getDescriptionBuilder().setHostname(id).getEngineBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "docker");
     node.getDescriptionBuilder().getPlatformBuilder().setArchitecture(architecture).setOs("linux");
     return node.build();
@@ -232,7 +234,7 @@ class ImageFinderTest {
     nodes.put("n4", "nginx:1", ScriptedNodes.image("newer", true, 2));
     task("t2", "n2", "nginx:1");
     isToldToAskTheRegistry("t2");
-    assertThat(refused("t2", "connection refused").join().getSource().getNodeId()).isEqualTo("n4");
+    assertThat(refused("t2", "connection refused").join().getSource().getNodeId()).as("the manager").isEqualTo("n1");
   }
 
   @Test
@@ -276,11 +278,43 @@ class ImageFinderTest {
     nodes.put("n3", "myapp:1", ScriptedNodes.image("second", false, 2));
     task("t1", "n1", "myapp:1");
     task("t3", "n3", "myapp:1");
-    assertThat(source("t1")).as("the last one built, though the node has an older one").isEqualTo("n3");
-    assertThat(source("t3")).isEqualTo("n3");
-    nodes.put("n5", "myapp:1", ScriptedNodes.image("third", false, 3));
+    assertThat(source("t1")).isEqualTo("n1");
+    assertThat(source("t3")).as("the manager's, though the node has a later build").isEqualTo("n1");
+    nodes.put("n1", "myapp:1", ScriptedNodes.image("third", false, 3));
     task("t4", "n4", "myapp:1");
-    assertThat(find("t4").getSource().getImage().getDigest()).isEqualTo("sha256:second");
+    assertThat(find("t4").getSource().getImage().getDigest()).isEqualTo("sha256:first");
+  }
+
+  @Test
+  void aWorkersBuildComesAfterTheRegistry() {
+    nodes.put("n3", "myapp:1", ScriptedNodes.image("unpushed", false, 1));
+    task("t2", "n2", "myapp:1");
+    isToldToAskTheRegistry("t2");
+    assertThat(refused("t2", "manifest unknown").join().getSource().getNodeId()).isEqualTo("n3");
+  }
+
+  private void resolvedTask(String id, String nodeId) {
+    Task.Builder task = Samples.task(id, nodeId, TaskState.PREPARING).toBuilder();
+    task.getSpecBuilder().getContainerBuilder().setImage("myapp:1").getResolvedImageBuilder().setReference("myapp:1")
+        .setId("sha256:id-first").addArchitectures("amd64");
+    store.commit(task.build());
+  }
+
+  @Test
+  void aResolvedTagMeansItsImageWhateverHasTheTagNow() {
+    nodes.put("n1", "myapp:1", ScriptedNodes.image("second", false, 2));
+    resolvedTask("t2", "n2");
+    assertThat(waits("t2")).contains("no node has the image that the tag was resolved to");
+
+    nodes.put("n3", "other:1", ScriptedNodes.image("first", false, 1));
+    environment.runFor(Duration.ofSeconds(10));
+    assertThat(source("t2")).isEqualTo("n3");
+    resolvedTask("t3", "n3");
+    assertThat(find("t3").getSource().getImage().getId()).as("for an older node, which asks anyway").isEqualTo("sha256:id-first");
+
+    store.commit(node("arm", "aarch64"));
+    resolvedTask("t4", "arm");
+    isToldToAskTheRegistry("t4");
   }
 
   @Test

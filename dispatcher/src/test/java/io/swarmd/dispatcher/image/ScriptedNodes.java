@@ -7,6 +7,7 @@ import io.swarmd.api.v1.ImageCall;
 import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.ImagePermit;
 import io.swarmd.api.v1.ImageServer;
+import io.swarmd.api.v1.RegistryAnswer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,10 +27,12 @@ final class ScriptedNodes implements ImageCalls {
   /** The nodes that serve others themselves, also while they receive. */
   final Set<String> direct = new HashSet<>();
   final Set<String> away = new HashSet<>();
+  /** What the registry tells each node. It is silent for the others. */
+  final Map<String, RegistryAnswer> registry = new HashMap<>();
 
   /** An image with the same id on each node that has it. */
   static ImageDescription image(String name, boolean fromRegistry, long created) {
-    return ImageDescription.newBuilder().setId("id-" + name).setDigest("sha256:" + name).setFromRegistry(fromRegistry)
+    return ImageDescription.newBuilder().setId("sha256:id-" + name).setDigest("sha256:" + name).setFromRegistry(fromRegistry)
         .setCreatedSeconds(created).setManifest(ByteString.copyFromUtf8("{" + name + "}")).setArchitecture("amd64").build();
   }
 
@@ -56,6 +59,11 @@ final class ScriptedNodes implements ImageCalls {
             .getOrDefault(asked.getReference(), ImageDescription.getDefaultInstance());
         yield CompletableFuture.completedFuture(
             (asked.getBrief() ? found.toBuilder().clearManifest().build() : found).toByteString());
+      }
+      case REGISTRY -> {
+        calls.add("registry " + nodeId);
+        yield registry.containsKey(nodeId) ? CompletableFuture.completedFuture(registry.get(nodeId).toByteString())
+            : CompletableFuture.failedFuture(Status.DEADLINE_EXCEEDED.asRuntimeException());
       }
       case PERMIT -> {
         if (!call.getPermit().getStillReceives() && !images.containsKey(nodeId)) {

@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl.service;
 
+import com.google.protobuf.BoolValue;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.CreateServiceResponse;
@@ -312,10 +313,10 @@ public final class ServiceCommands {
       if (!spec.getTask().hasRestart()) {
         spec.getTaskBuilder().getRestartBuilder().setCondition(RestartPolicy.RestartCondition.ANY);
       }
-      if (spec.build().equals(stored.getSpec())) {
+      if (spec.build().equals(stored.getSpec()) && !in.given("--image")) {
         throw new UsageException("no changes detected");
       }
-      finish(in, request(in, stored, spec.build()));
+      finish(in, request(in, stored, spec.build()).setResolveImage(BoolValue.of(in.given("--image"))));
     }
 
     private static void rollback(Invocation in, Service stored) {
@@ -364,7 +365,7 @@ public final class ServiceCommands {
         }
         ServiceSpec.Builder spec = stored.getSpec().toBuilder();
         TaskCount.set(Long.parseLong(argument.substring(equals + 1)), spec);
-        Service changed = send(in, request(in, stored, spec.build())).getService();
+        Service changed = send(in, request(in, stored, spec.build()).setResolveImage(BoolValue.of(false))).getService();
         scaled.add(changed);
         in.out().println(argument.substring(0, equals) + " scaled to "
             + (changed.hasScaling() ? changed.getSpec().getReplicated().getReplicas() : argument.substring(equals + 1)));

@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl.stack;
 
+import com.google.protobuf.BoolValue;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Config;
 import io.swarmd.api.ConfigSpec;
@@ -136,6 +137,7 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
     for (int tries = 1;; tries++) {
       try {
         return in.control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
+          .setResolveImage(BoolValue.of(false))
             .setServiceVersion(service.getMeta().getVersion()).setSpec(withLogin(StoredStack.kept(spec, service.getSpec())))
             .setCountSource(countSource(spec)).setCheckCluster(!isAdvisedLast(spec)).build());
       } catch (StatusRuntimeException refused) {

@@ -109,6 +109,7 @@ import io.swarmd.identity.external.ExternalAuthorities;
 import io.swarmd.loop.Environment;
 import io.swarmd.store.Store;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.image.ImageLookup;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -128,6 +129,7 @@ public final class ControlService extends ControlGrpc.ControlImplBase {
   private final Services services = new Services();
   private final ServiceCreation serviceCreation;
   private final ServiceUpdate serviceUpdate;
+  private final ImageLookup images;
   private final Tasks tasks = new Tasks();
   private final Networks networks;
   private final NetworkRemoval networkRemoval = new NetworkRemoval();
@@ -163,6 +165,14 @@ public final class ControlService extends ControlGrpc.ControlImplBase {
   public ControlService(Environment environment, Store store, ManagerGroup managers, Executor workers,
       ExternalAuthorities externals, Function<Service, CompletableFuture<List<String>>> clusterAdvice,
       Function<String, CompletableFuture<Boolean>> secretDrivers) {
+    this(environment, store, managers, workers, externals, clusterAdvice, secretDrivers, ImageLookup.NONE);
+  }
+
+  /** @param images resolves the tags of services */
+  public ControlService(Environment environment, Store store, ManagerGroup managers, Executor workers,
+      ExternalAuthorities externals, Function<Service, CompletableFuture<List<String>>> clusterAdvice,
+      Function<String, CompletableFuture<Boolean>> secretDrivers, ImageLookup images) {
+    this.images = images;
     this.secretDrivers = secretDrivers;
     this.warnings = new ServiceWarnings(clusterAdvice, workers);
     this.calls = new Calls(environment, store, managers, workers);
@@ -226,13 +236,13 @@ public final class ControlService extends ControlGrpc.ControlImplBase {
 
   @Override
   public void createService(CreateServiceRequest request, StreamObserver<CreateServiceResponse> observer) {
-    calls.writeThen(observer, () -> serviceCreation.create(request), answer -> warnings
+    calls.writeThen(observer, () -> serviceCreation.create(request, images), answer -> warnings
         .of(answer.getService(), request.getCheckCluster()).thenApply(advice -> answer.toBuilder().setAdvice(advice).build()));
   }
 
   @Override
   public void updateService(UpdateServiceRequest request, StreamObserver<UpdateServiceResponse> observer) {
-    calls.writeThen(observer, () -> serviceUpdate.update(request), answer -> warnings
+    calls.writeThen(observer, () -> serviceUpdate.update(request, images), answer -> warnings
         .of(answer.getService(), request.getCheckCluster()).thenApply(advice -> answer.toBuilder().setAdvice(advice).build()));
   }
 

@@ -33,10 +33,12 @@ import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeHomesService;
 import io.swarmd.controlapi.problem.ProblemsService;
 import io.swarmd.controlapi.watch.WatchService;
+import io.swarmd.identity.Caller;
 import io.swarmd.identity.restic.Restic;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.store.fixture.GivenGroup;
+import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.problem.HiddenProblems;
 import io.swarmd.store.simulated.StoreFixture;
 import java.io.IOException;
@@ -64,12 +66,19 @@ final class ControlFixture implements AutoCloseable {
   private final Server server;
   /** For whom the next calls are made; null for the node itself. */
   User user;
+  /** The node that makes the next calls; null for none. */
+  Caller caller;
 
   ControlFixture() {
+    this(ImageLookup.NONE);
+  }
+
+  ControlFixture(ImageLookup images) {
     String name = InProcessServerBuilder.generateName();
     try {
       server = InProcessServerBuilder.forName(name).directExecutor()
-          .addService(new ControlService(environment, store.store(), managers, Runnable::run, externals))
+          .addService(new ControlService(environment, store.store(), managers, Runnable::run, externals,
+              _ -> CompletableFuture.completedFuture(List.of()), _ -> CompletableFuture.completedFuture(false), images))
           .addService(new AccessService(environment, store.store(), managers, Runnable::run))
           .addService(new LocalVolumesService(environment, store.store(), managers, Runnable::run, this::askNodes))
           .addService(new VolumeHomesService(environment, store.store(), managers, Runnable::run, this::askNodes))
@@ -84,7 +93,8 @@ final class ControlFixture implements AutoCloseable {
             @Override
             public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-              return Contexts.interceptCall(Context.current().withValue(CallingUser.KEY, user), call, headers, next);
+              return Contexts.interceptCall(Context.current().withValues(CallingUser.KEY, user, Caller.KEY, caller),
+                  call, headers, next);
             }
           })
           .build().start();

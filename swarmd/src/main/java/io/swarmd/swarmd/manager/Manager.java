@@ -30,6 +30,7 @@ import io.swarmd.dispatcher.image.ImageCalls;
 import io.swarmd.dispatcher.image.ImageFinder;
 import io.swarmd.dispatcher.image.ImageSourcesService;
 import io.swarmd.dispatcher.image.ImagesService;
+import io.swarmd.dispatcher.image.NodeImageLookup;
 import io.swarmd.dispatcher.move.NodeVolumeCalls;
 import io.swarmd.dispatcher.move.VolumeMovesService;
 import io.swarmd.identity.IdentityException;
@@ -54,6 +55,7 @@ import io.swarmd.store.Store;
 import io.swarmd.store.Table;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.group.ManagerGroup.Member;
+import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.local.LocalStore;
 import io.swarmd.store.local.StoreLimits;
 import io.swarmd.swarmd.audit.AuditLog;
@@ -202,7 +204,7 @@ public final class Manager implements AutoCloseable {
     NettyServerBuilder builder = RemoteApi.builder(
         ListenAddress.socketAddress(settings.remote()), settings.identity(), gate);
     ServerInterceptor proxy = new LeaderProxy(Port.REMOTE, loops, store, raft.group(), links);
-    Stream.of(parts.services(), parts.remoteServices(), connections.services(), auditServices, volumeServices,
+    Stream.of(parts.services(connections.lookup), parts.remoteServices(), connections.services(), auditServices, volumeServices,
             List.of(remoteHealth, new ReplicaService(store::replicated, store::leading))).flatMap(List::stream)
         .forEach(service -> builder.addService(
             ReadableRequests.of(ServerInterceptors.intercept(service, parts.access(), proxy, audited))));
@@ -217,8 +219,9 @@ public final class Manager implements AutoCloseable {
 
   private List<BindableService> localServices() {
     ServerInterceptor proxy = new LeaderProxy(Port.CONTROL_SOCKET, loops, store, raft.group(), links);
-    return Stream.of(parts.services(), connections.services(), auditServices, volumeServices, ServerReflection.services(),
-            List.of(localHealth, new ReplicaService(store::replicated, store::leading))).flatMap(List::stream)
+    return Stream.of(parts.services(connections.lookup), connections.services(), auditServices, volumeServices,
+            ServerReflection.services(), List.of(localHealth, new ReplicaService(store::replicated, store::leading)))
+        .flatMap(List::stream)
         .<BindableService>map(service -> behind(proxy, service)).toList();
   }
 
@@ -363,6 +366,7 @@ public final class Manager implements AutoCloseable {
     private final NodeRpc rpc;
     private final AtomicReference<Optional<ImageFinder>> imageFinder = new AtomicReference<>(Optional.empty());
     private final ImagesService images;
+    private final ImageLookup lookup;
     private final VolumeMovesService moves;
     private final TargetFoldersService folders;
 
@@ -373,6 +377,7 @@ public final class Manager implements AutoCloseable {
       this.connections = new TaskConnectionsService(lasting, store, group, nodeCalls::get, leader, ConnectionLimits.standard());
       this.rpc = connections.rpc();
       this.images = new ImagesService(store, rpc);
+      this.lookup = new NodeImageLookup(environment, store, ImageCalls.over(rpc));
       this.moves = new VolumeMovesService(store, rpc);
       this.folders = new TargetFoldersService(store, rpc);
     }

@@ -61,6 +61,7 @@ import io.swarmd.scheduler.waiting.CapacityService;
 import io.swarmd.scheduler.waiting.WaitingService;
 import io.swarmd.store.Store;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.problem.HiddenProblems;
 import io.swarmd.volumes.DriverControllers;
 import java.security.SecureRandom;
@@ -157,10 +158,10 @@ final class ManagerParts implements AutoCloseable {
   }
 
   /** What both the remote port and the control socket serve. */
-  List<BindableService> services() {
+  List<BindableService> services(ImageLookup images) {
     WaitingService waiting = new WaitingService(store, workers);
     return List.of(
-        new ControlService(lasting, store, group, workers, externals, waiting::adviseOn, self.secretDrivers()::has),
+        new ControlService(lasting, store, group, workers, externals, waiting::adviseOn, self.secretDrivers()::has, images),
         new AccessService(lasting, store, group, workers),
         new RoutesService(lasting, store, group, workers, usage.doors()::addTo),
         new BackupTargetsService(lasting, store, group, workers, backups.folders()),

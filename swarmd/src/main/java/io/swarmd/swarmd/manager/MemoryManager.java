@@ -24,6 +24,7 @@ import io.swarmd.store.ReplicatedLog;
 import io.swarmd.store.Store;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.local.LocalStore;
 import io.swarmd.swarmd.failure.CleanupStack;
 import io.swarmd.volumes.DriverControllers;
@@ -112,7 +113,7 @@ public final class MemoryManager implements AutoCloseable {
   private List<BindableService> services() {
     HealthService health = new HealthService(HealthService.RAFT);
     health.set(HealthService.RAFT, true);
-    List<BindableService> all = new ArrayList<>(parts.services());
+    List<BindableService> all = new ArrayList<>(parts.services(ImageLookup.NONE));
     all.add(health);
     return all;
   }

@@ -22,6 +22,7 @@ import io.swarmd.api.v1.ReplicaGrpc;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.digest.Sha256;
+import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.proto.CallingUser;
@@ -172,7 +173,7 @@ public final class ReplicaService extends ReplicaGrpc.ReplicaImplBase {
       Object.Builder object = Object.newBuilder();
       return switch (VisibleFields.of(message)) {
         case Node node -> object.setNode(node).build();
-        case Service service -> object.setService(service).build();
+        case Service service -> object.setService(ResolvedImages.forClients(service)).build();
         case Task task -> object.setTask(task).build();
         case Network network -> object.setNetwork(network).build();
         case Secret secret -> object.setSecret(secret).build();

@@ -8,14 +8,17 @@ import io.swarmd.agent.docker.image.Download;
 import io.swarmd.agent.docker.image.ImageExchange;
 import io.swarmd.agent.docker.image.ImageTransfer;
 import io.swarmd.agent.docker.image.RegistryLogins;
+import io.swarmd.agent.docker.image.RegistryLookup;
 import io.swarmd.agent.docker.request.ImageReference;
 import io.swarmd.agent.docker.request.TaskContainer;
 import io.swarmd.agent.exec.TemporaryFailure;
+import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.api.v1.FindImageResponse;
 import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.ImageSource;
 import io.swarmd.api.v1.WaitForImage;
+import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.service.ServiceOption;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,12 +41,15 @@ final class ImagePull {
 
   private static final String NO_SPACE = "no space left on device";
   private static final Logger log = LoggerFactory.getLogger(ImagePull.class);
-  private static final boolean OFFLINE_PREFERRED = "1".equals(System.getenv("DOCKER_SERVICE_PREFER_OFFLINE_IMAGE"));
 
   private final Engine engine;
   private final ImageReference image;
   private final List<AuthConfig> logins;
   private final String taskId;
+  /** Present if managers resolved the tag to an image of a node. */
+  private final Optional<String> resolvedId;
+  /** Whether the digest is what the registry had under the tag, and not one that a client wrote. */
+  private final boolean isResolvedDigest;
   private final Optional<ImageExchange> exchange;
   private volatile Consumer<String> progress = text -> { };
   private volatile boolean cancelled;
@@ -64,6 +70,9 @@ final class ImagePull {
     this.image = wanted.image();
     this.logins = wanted.logins();
     this.taskId = wanted.task().getId();
+    ContainerSpec container = wanted.task().getSpec().getContainer();
+    this.resolvedId = ResolvedImages.id(container);
+    this.isResolvedDigest = image.version().equals(container.getResolvedImage().getDigest());
     this.exchange = context.images()
         .filter(any -> !ServiceOption.REGISTRY_ONLY.isOn(wanted.task().getServiceAnnotations()));
   }
@@ -91,7 +100,7 @@ final class ImagePull {
   }
 
   private boolean isNotNeeded() {
-    return image.isId() || (image.isPinned() || OFFLINE_PREFERRED) && isHere();
+    return image.isId() || (image.isPinned() || RegistryLookup.OFFLINE_PREFERRED && resolvedId.isEmpty()) && isHere();
   }
 
   private boolean isHere() {
@@ -146,7 +155,7 @@ final class ImagePull {
 
   /** Does what the managers say until the image is here. */
   private LocalImage find(ImageExchange images) {
-    Optional<String> known = image.isPinned() ? images.idHere(image.text()) : Optional.empty();
+    Optional<String> known = image.isPinned() ? images.idHere(image.text()) : resolvedId.flatMap(images::idHere);
     if (known.isPresent()) {
       return named(images, known.get(), Optional.empty());
     }
@@ -175,7 +184,8 @@ final class ImagePull {
         }
         case ASK_REGISTRY -> {
           try {
-            return pull();
+            LocalImage pulled = pull();
+            return isResolvedDigest ? tagPulled(images).orElse(pulled) : pulled;
           } catch (CancellationException | TemporaryFailure passing) {
             throw passing;
           } catch (RuntimeException failure) {
@@ -242,7 +252,7 @@ final class ImagePull {
     }
     ImageTransfer transfer = new ImageTransfer(images, taskId, shown(), source, progress);
     begin(transfer::cancel);
-    LocalImage named = named(images, transfer.run(), offered);
+    LocalImage named = arrived(images, transfer.run(), offered);
     transfer.removePassingName();
     return named;
   }
@@ -254,6 +264,16 @@ final class ImagePull {
 
   private LocalImage named(ImageExchange images, String id, Optional<ImageDescription> offered) {
     return new LocalImage(images.name(id, image, offered), Optional.of(id));
+  }
+
+  private LocalImage arrived(ImageExchange images, String id, Optional<ImageDescription> offered) {
+    return new LocalImage(images.nameArrived(id, image, offered), Optional.of(id));
+  }
+
+  /** A pull by digest sets no tag. Other services need that while the registry is down. */
+  private Optional<LocalImage> tagPulled(ImageExchange images) {
+    ImageDescription atRegistry = ImageDescription.newBuilder().addNames(shown()).build();
+    return images.idHere(image.text()).map(id -> arrived(images, id, Optional.of(atRegistry)));
   }
 
   /** Has the next {@link #await} look for the image again. */

@@ -126,7 +126,7 @@ final class MemberFields {
     return List.of(
         free(CONTAINER, "command args env dir user groups privileges init tty open_stdin read_only stop_signal mounts"
             + " stop_grace_period pull_options secrets configs hosts dns_config healthcheck isolation pidsLimit capability_drop"
-            + " ulimits"),
+            + " ulimits resolved_image"),
         checked(CONTAINER, "image", ContainerSpec.class, MemberContainers::image),
         checked(CONTAINER, "labels", ContainerSpec.class, (member, spec) -> MemberLabels.ofOthers(member, spec.getLabelsMap())),
         checked(CONTAINER, "hostname", ContainerSpec.class, MemberNetworks::hostname),
@@ -136,6 +136,7 @@ final class MemberFields {
         checked(CONTAINER + ".ulimits", "name", ContainerSpec.Ulimit.class, MemberContainers::ulimit),
         free(CONTAINER + ".ulimits", "soft hard"),
         free(CONTAINER + ".pull_options", "registry_auth"),
+        free(CONTAINER + ".resolved_image", "reference digest id architectures"),
         free(CONTAINER + ".dns_config", "nameservers search options"),
         free(CONTAINER + ".healthcheck", "test interval timeout retries start_period start_interval"),
         checked(CONTAINER + ".secrets", "secret_id", SecretReference.class, MemberData::secret),

@@ -15,6 +15,7 @@ import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.api.v1.ServiceVersions;
 import io.swarmd.model.files.SentName;
+import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.service.UnversionedLabels;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.visibility.VisibleFields;
@@ -49,7 +50,7 @@ public final class ServiceHistory {
    */
   public static List<ServiceVersion> of(Service service, Optional<Resource> stored) {
     ServiceVersions known = known(service, stored);
-    ServiceVersion.Builder present = known.getPresent().toBuilder().setSpec(kept(service.getSpec()));
+    ServiceVersion.Builder present = known.getPresent().toBuilder().setSpec(kept(ResolvedImages.storedSpec(service)));
     if (service.hasUpdateStatus()) {
       present.setUpdate(service.getUpdateStatus());
     }

@@ -1,8 +1,10 @@
 package io.swarmd.model.history;
 
 import com.google.protobuf.Timestamp;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.ServiceVersion;
+import io.swarmd.model.image.ResolvedImages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -19,6 +21,7 @@ public record ShownVersion(long number, Timestamp since, String changes, String 
 
   /** Where the reason begins in the message of an update that failed. */
   private static final String REASON = " due to failure or early termination of ";
+  private static final String MISSING_IMAGE = " due to a missing image";
 
   /**
    * @param versions oldest first, the last is the present one
@@ -38,13 +41,19 @@ public record ShownVersion(long number, Timestamp since, String changes, String 
   private static String changes(List<ServiceVersion> earlier, ServiceVersion version, UnaryOperator<String> networkNames) {
     return earlier.reversed().stream().filter(one -> one.getSpec().equals(version.getSpec())).findFirst()
         .map(same -> "as version " + same.getNumber())
-        .orElseGet(() -> SpecDifference.between(earlier.getLast().getSpec(), version.getSpec(), networkNames).stream()
-            .map(SpecDifference::summary).collect(Collectors.joining(", ")));
+        .orElseGet(() -> differences(earlier.getLast().getSpec(), version.getSpec(), networkNames));
+  }
+
+  private static String differences(ServiceSpec before, ServiceSpec after, UnaryOperator<String> networkNames) {
+    String changed = SpecDifference.between(ResolvedImages.without(before), ResolvedImages.without(after), networkNames).stream()
+        .map(SpecDifference::summary).collect(Collectors.joining(", "));
+    return changed.isEmpty() && !ResolvedImages.of(before).equals(ResolvedImages.of(after)) ? "tag resolved again" : changed;
   }
 
   private static String update(UpdateStatus update, boolean present) {
     int reason = update.getMessage().indexOf(REASON);
-    String why = reason < 0 ? "" : ": " + update.getMessage().substring(reason + REASON.length());
+    String why = reason >= 0 ? ": " + update.getMessage().substring(reason + REASON.length())
+        : update.getMessage().contains(MISSING_IMAGE) ? ": missing image" : "";
     return switch (update.getState()) {
       case COMPLETED, ROLLBACK_COMPLETED -> "completed";
       case PAUSED, ROLLBACK_PAUSED -> "paused" + why;

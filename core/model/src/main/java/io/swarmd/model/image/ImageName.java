@@ -40,6 +40,11 @@ public record ImageName(String host, String path, String tag, String digest) {
     return host.isEmpty() || host.equals("index.docker.io") || host.equals("registry-1.docker.io") ? DOCKER_HUB : host;
   }
 
+  /** Whether the name has neither a registry nor an owner, so that users cannot push to it. */
+  public boolean isPlain() {
+    return host.equals(DOCKER_HUB) && path.startsWith("library/");
+  }
+
   public boolean hasDigest() {
     return !digest.isEmpty();
   }

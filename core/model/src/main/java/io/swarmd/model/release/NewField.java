@@ -9,6 +9,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.swarmd.api.Cluster;
 import io.swarmd.api.Config;
+import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Secret;
@@ -83,7 +84,9 @@ public record NewField(FieldDescriptor field, Release since, Meanwhile meanwhile
       write(CountChange.getDescriptor(), "of_requests", FOURTH),
       write(Team.getDescriptor(), "hosts", FOURTH),
       write(TeamQuota.getDescriptor(), "store_bytes", FOURTH),
-      write(TeamQuota.getDescriptor(), "addresses", FOURTH));
+      write(TeamQuota.getDescriptor(), "addresses", FOURTH),
+      write(ContainerSpec.getDescriptor(), "resolved_image", Release.FIFTH),
+      drop(Service.getDescriptor(), "resolved_image", Release.FIFTH, "a resolved tag"));
 
   private static final Map<Descriptor, List<NewField>> GATED = ALL.stream().filter(added -> added.meanwhile != Meanwhile.WRITE)
       .collect(Collectors.groupingBy(added -> added.field.getContainingType()));

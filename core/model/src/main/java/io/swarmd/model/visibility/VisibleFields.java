@@ -79,6 +79,7 @@ public final class VisibleFields {
       Privileges.CredentialSpec file registry config
       Privileges.SELinuxContext user role type level
       ReleasedAddress network_id address
+      ResolvedImage reference digest id architectures
       Resource id kind
       ResourceReference resource_id
       Rollout.Trial canary_nodes failure

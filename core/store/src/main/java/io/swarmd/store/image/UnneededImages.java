@@ -1,11 +1,12 @@
 package io.swarmd.store.image;
 
+import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.api.Task;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.api.v1.StoredImage;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.image.ImageName;
+import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -40,8 +41,9 @@ public record UnneededImages(Set<ImageName> names, Set<String> digests, Set<Stri
 
   private static UnneededImages of(StoreView view, Stream<ServiceSpec> versions) {
     Stream<String> services = Stream.concat(versions, view.all(Table.SERVICE).stream().flatMap(service ->
-        Stream.of(service.getSpec(), service.getPreviousSpec()))).map(spec -> spec.getTask().getContainer().getImage());
-    Stream<String> tasks = view.all(Table.TASK).stream().filter(task -> !TaskStates.terminal(task)).map(UnneededImages::image);
+        Stream.of(service.getSpec(), service.getPreviousSpec()))).flatMap(spec -> references(spec.getTask().getContainer()));
+    Stream<String> tasks = view.all(Table.TASK).stream().filter(task -> !TaskStates.terminal(task))
+        .flatMap(task -> references(task.getSpec().getContainer()));
     Set<ImageName> names = new HashSet<>();
     Set<String> digests = new HashSet<>();
     Set<String> ids = new HashSet<>();
@@ -58,8 +60,8 @@ public record UnneededImages(Set<ImageName> names, Set<String> digests, Set<Stri
     return new UnneededImages(names, digests, ids);
   }
 
-  private static String image(Task task) {
-    return task.getSpec().getContainer().getImage();
+  private static Stream<String> references(ContainerSpec container) {
+    return Stream.of(container.getImage(), ResolvedImages.exactReference(container));
   }
 
   /**

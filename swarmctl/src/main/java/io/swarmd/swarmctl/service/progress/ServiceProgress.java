@@ -7,6 +7,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.WaitingTask;
+import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.ShownTask;
@@ -141,7 +142,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
     String message = service.getUpdateStatus().getMessage();
     return switch (service.getUpdateStatus().getState()) {
       case PAUSED, ROLLBACK_PAUSED -> Optional.of(name + " is not converging: " + message);
-      case ROLLBACK_COMPLETED -> service.getSpec().equals(asked.getSpec())
+      case ROLLBACK_COMPLETED -> ResolvedImages.storedSpec(service).equals(ResolvedImages.storedSpec(asked))
           ? Optional.empty() : Optional.of(name + " runs as it did before, its update failed: " + message);
       default -> Optional.empty();
     };

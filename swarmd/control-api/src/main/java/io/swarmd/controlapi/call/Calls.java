@@ -90,10 +90,11 @@ public final class Calls {
     answer(observer, () -> committed(immediate(prepare.get())));
   }
 
-  /** Like {@link #writeWithSnapshot}. {@code finish} adds to the response, on the thread that commits: it must be quick. */
-  public <R> void writeThen(StreamObserver<R> observer, Supplier<Function<StoreView, Function<Transaction, R>>> prepare,
+  /** Like {@link #writeAsync}. {@code finish} adds to the response, on the thread that commits: it must be quick. */
+  public <R> void writeThen(StreamObserver<R> observer,
+      Supplier<Function<StoreView, CompletableFuture<Function<Transaction, R>>>> prepare,
       Function<R, CompletableFuture<R>> finish) {
-    answer(observer, () -> committed(immediate(prepare.get())).thenCompose(finish));
+    answer(observer, () -> committed(prepare.get()).thenCompose(finish));
   }
 
   /** The transaction without the caller's limits, for rules that concern all teams. Their errors must not name what is hidden. */

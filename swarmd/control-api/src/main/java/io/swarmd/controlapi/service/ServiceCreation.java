@@ -6,11 +6,13 @@ import io.swarmd.api.CreateServiceResponse;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Version;
+import io.swarmd.api.v1.ResolvedImage;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.network.Ingress;
 import io.swarmd.controlapi.route.RouteUse;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.id.ObjectId;
+import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.scaling.RequestedReplicas;
 import io.swarmd.model.schedule.EffectiveService;
@@ -22,7 +24,10 @@ import io.swarmd.store.StoreException;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.release.UpgradeGate;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Creates services (control sheet, 7.2). Rules that need all services or networks run on a snapshot. */
@@ -34,7 +39,13 @@ public final class ServiceCreation {
     this.environment = environment;
   }
 
+  /** Asks nobody about the image. */
   public Function<StoreView, Function<Transaction, CreateServiceResponse>> create(CreateServiceRequest request) {
+    return create(request, ImageLookup.NONE).andThen(CompletableFuture::join);
+  }
+
+  public Function<StoreView, CompletableFuture<Function<Transaction, CreateServiceResponse>>> create(
+      CreateServiceRequest request, ImageLookup images) {
     ServiceSpec spec = request.getSpec();
     SpecRules.check(request.hasSpec(), spec);
     SpecRules.checkNewConstraints(spec, ServiceSpec.getDefaultInstance());
@@ -56,14 +67,20 @@ public final class ServiceCreation {
         NetworkUse.checkIngressThere(Ingress.find(snapshot).isPresent(), spec);
       }
       PlacementAdvice.log(snapshot, spec);
-      return tx -> {
+      CompletableFuture<Optional<ResolvedImage>> lookup = new TagResolution(images).ofNew(spec, snapshot);
+      boolean waited = !lookup.isDone();
+      return lookup.thenApply(image -> tx -> {
+        if (waited) {
+          PortUse.check(tx, spec, service.getId());
+        }
         ServiceSpec resolved = References.withVariables(tx, service.getSpec(), Annotations.getDefaultInstance());
         References.checkExist(tx, resolved.getTask().getContainer());
         SpecRules.checkStartOrder(tx, spec);
         Service stored = RouteUse.checkService(tx, ServiceSpec.getDefaultInstance(),
-            store(tx, service.toBuilder().setSpec(resolved).build()));
-        return CreateServiceResponse.newBuilder().setService(stored).setCountWarning(count.warning()).build();
-      };
+            store(tx, service.toBuilder().setSpec(ResolvedImages.with(resolved, image)).build()));
+        return CreateServiceResponse.newBuilder().setService(ResolvedImages.forClients(stored)).setCountWarning(count.warning())
+            .build();
+      });
     };
   }
 

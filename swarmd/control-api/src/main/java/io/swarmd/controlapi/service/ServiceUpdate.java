@@ -13,6 +13,7 @@ import io.swarmd.controlapi.network.Ingress;
 import io.swarmd.controlapi.route.RouteUse;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.image.RegistryLogin;
+import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.scaling.RequestedReplicas;
 import io.swarmd.model.schedule.EffectiveService;
@@ -24,7 +25,9 @@ import io.swarmd.model.update.SpecChange;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.release.UpgradeGate;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Updates a service, or rolls it back to its previous spec (control sheet, 7.3). */
@@ -36,8 +39,14 @@ public final class ServiceUpdate {
     this.environment = environment;
   }
 
-  /** For a rollback the request's spec must be valid as well, although it is not used. */
+  /** Asks nobody about the image. */
   public Function<StoreView, Function<Transaction, UpdateServiceResponse>> update(UpdateServiceRequest given) {
+    return update(given, ImageLookup.NONE).andThen(CompletableFuture::join);
+  }
+
+  /** For a rollback the request's spec must be valid as well, although it is not used. */
+  public Function<StoreView, CompletableFuture<Function<Transaction, UpdateServiceResponse>>> update(
+      UpdateServiceRequest given, ImageLookup images) {
     Refusal.unlessGiven(given.getServiceId());
     Refusal.unlessGiven(given.hasServiceVersion());
     SpecRules.check(given.hasSpec(), given.getSpec());
@@ -52,24 +61,52 @@ public final class ServiceUpdate {
       }
       boolean ingressThere = Ingress.find(snapshot).isPresent();
       PlacementAdvice.log(snapshot, spec);
-      return tx -> {
-        Service stored = Services.find(tx, request.getServiceId());
-        boolean back = request.getRollback() == UpdateServiceRequest.Rollback.PREVIOUS && stored.hasPreviousSpec();
-        ServiceSpec asked = back ? SpecChange.back(stored)
-            : References.withVariables(tx, RegistryLogin.withoutForeign(spec, stored), stored.getSpec().getAnnotations());
-        RequestedReplicas count = stored.hasScaling() || UpgradeGate.isOpen(tx, Release.THIRD)
-            ? RequestedReplicas.of(stored, asked, back ? CountSource.COUNT_BY_HAND : request.getCountSource(), environment.now())
-            : RequestedReplicas.unscaled(asked);
-        UpdateServiceRequest counted = request.toBuilder().setSpec(back ? spec : count.spec())
-            .setServiceVersion(seenVersion(stored, request.getServiceVersion())).build();
-        Service changed = count.applyTo(changed(tx, stored, counted).toBuilder()).build();
-        NetworkUse.checkIngressThere(ingressThere, changed.getSpec());
-        Versions.keep(tx, stored, changed, environment.now());
-        return UpdateServiceResponse.newBuilder()
-            .setService(RouteUse.checkService(tx, stored.getSpec(), tx.update(Table.SERVICE, changed)))
-            .setCountWarning(count.warning()).build();
-      };
+      CompletableFuture<TagResolution.Decision> image =
+          new TagResolution(images).ofUpdate(request, seen, asked(snapshot, seen, request), snapshot);
+      boolean waited = !image.isDone();
+      return image.thenApply(decision ->
+          tx -> write(tx, waited ? afterWait(tx, request, seen) : request, decision, ingressThere));
     };
+  }
+
+  private static boolean goesBack(Service stored, UpdateServiceRequest request) {
+    return request.getRollback() == UpdateServiceRequest.Rollback.PREVIOUS && stored.hasPreviousSpec();
+  }
+
+  private static ServiceSpec asked(StoreView view, Service stored, UpdateServiceRequest request) {
+    return goesBack(stored, request) ? SpecChange.back(stored) : References.withVariables(
+        view, RegistryLogin.withoutForeign(request.getSpec(), stored), stored.getSpec().getAnnotations());
+  }
+
+  /** A request that was up to date when it arrived does not fail because managers wrote a status while nodes were asked. */
+  private static UpdateServiceRequest afterWait(Transaction tx, UpdateServiceRequest request, Service seen) {
+    Service stored = Services.find(tx, seen.getId());
+    boolean isCurrent = request.getServiceVersion().equals(seen.getMeta().getVersion())
+        && stored.getSpecVersion().equals(seen.getSpecVersion()) && stored.getSpec().equals(seen.getSpec())
+        && stored.getPreviousSpecVersion().equals(seen.getPreviousSpecVersion());
+    return isCurrent ? request.toBuilder().setServiceVersion(stored.getMeta().getVersion()).build() : request;
+  }
+
+  private UpdateServiceResponse write(Transaction tx, UpdateServiceRequest request, TagResolution.Decision image,
+      boolean ingressThere) {
+    Service stored = Services.find(tx, request.getServiceId());
+    boolean back = goesBack(stored, request);
+    ServiceSpec asked = ResolvedImages.with(asked(tx, stored, request), image.resolved());
+    RequestedReplicas count = stored.hasScaling() || UpgradeGate.isOpen(tx, Release.THIRD)
+        ? RequestedReplicas.of(stored, asked, back ? CountSource.COUNT_BY_HAND : request.getCountSource(), environment.now())
+        : RequestedReplicas.unscaled(asked);
+    UpdateServiceRequest counted = request.toBuilder().setSpec(back ? request.getSpec() : count.spec())
+        .setServiceVersion(seenVersion(stored, request.getServiceVersion())).build();
+    Service changed = count.applyTo(changed(tx, stored, counted).toBuilder()).build();
+    NetworkUse.checkIngressThere(ingressThere, changed.getSpec());
+    Versions.keep(tx, stored, changed, environment.now());
+    Service written = RouteUse.checkService(tx, stored.getSpec(), tx.update(Table.SERVICE, changed));
+    image.missing().flatMap(missing -> BlockedUpdate.of(stored, written, missing, environment.now())).ifPresent(blocked -> {
+      Versions.keep(tx, written, blocked, environment.now());
+      tx.update(Table.SERVICE, blocked);
+    });
+    return UpdateServiceResponse.newBuilder().setService(ResolvedImages.forClients(written)).setCountWarning(count.warning())
+        .build();
   }
 
   /**

@@ -23,6 +23,7 @@ import io.swarmd.api.UpdateConfig;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.listing.Listing;
 import io.swarmd.controlapi.listing.Runtimes;
+import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.rollout.TaskRole;
@@ -45,7 +46,7 @@ public final class Services {
   public Function<StoreView, GetServiceResponse> get(GetServiceRequest request) {
     Refusal.unlessGiven(request.getServiceId());
     return view -> {
-      Service service = find(view, request.getServiceId());
+      Service service = ResolvedImages.forClients(find(view, request.getServiceId()));
       return GetServiceResponse.newBuilder()
           .setService(request.getInsertDefaults() ? ServiceDefaults.fillIn(service) : service).build();
     };
@@ -60,7 +61,7 @@ public final class Services {
         .where(filters.getRuntimesList(),
             (service, runtime) -> Runtimes.name(service.getSpec().getTask()).equals(runtime))
         .labels(filters.getLabelsMap(), service -> service.getSpec().getAnnotations().getLabelsMap())
-        .result()).build();
+        .result().stream().map(ResolvedImages::forClients).toList()).build();
   }
 
   /** Returns one entry per requested id, in the same order; never fails. */

@@ -22,6 +22,7 @@ import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.store.Change;
@@ -254,7 +255,7 @@ final class ClientWatch implements Subscription.Watcher {
       return switch (object) {
         case Task task -> wrapped.setTask(task).build();
         case Node node -> wrapped.setNode(node).build();
-        case Service service -> wrapped.setService(service).build();
+        case Service service -> wrapped.setService(ResolvedImages.forClients(service)).build();
         case Network network -> wrapped.setNetwork(network).build();
         case Cluster cluster -> wrapped.setCluster(cluster.toBuilder().clearUserCa()).build();
         case Secret secret -> wrapped.setSecret(secret).build();

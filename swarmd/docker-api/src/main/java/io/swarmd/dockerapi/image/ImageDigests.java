@@ -13,9 +13,9 @@ import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.dockerapi.local.LocalEngine;
 import io.swarmd.dockerapi.swarm.NodeLife;
+import io.swarmd.model.image.ImageName;
 import io.swarmd.model.image.RegistryRefusal;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,8 +66,9 @@ public final class ImageDigests {
   private Reply find(Call call) {
     String name = call.variable("name");
     // The Engine alone does not know of images that came from a registry through another node.
-    Optional<ImageDescription> own = engine.show("/images/" + name + "/json")
-        .flatMap(image -> onNodes(name, node.standing().nodeId())).filter(image -> !image.getFromRegistry());
+    Optional<ImageDescription> own = !ImageName.of(name).isPlain() ? Optional.empty() : engine.show("/images/" + name + "/json")
+        .flatMap(image -> onNodes(name, node.standing().nodeId()))
+        .filter(image -> !image.getFromRegistry() && !image.getTaggedBySwarmd());
     if (own.isPresent()) {
       return reply(own.get());
     }
@@ -128,7 +129,7 @@ public final class ImageDigests {
     try {
       return node.standing().managers().isEmpty() ? Optional.empty() : managers.images()
           .describe(DescribeImageRequest.newBuilder().setReference(name).setNodeId(nodeId).build()).getImagesList().stream()
-          .max(Comparator.comparingLong(ImageDescription::getCreatedSeconds));
+          .findFirst();
     } catch (StatusRuntimeException unanswered) {
       return Optional.empty();
     }

@@ -82,8 +82,25 @@ final class ServiceRequest {
         .flatMap(replicated -> Member.find(replicated, "Replicas")).isEmpty()) {
       return CountSource.COUNT_NOT_GIVEN;
     }
+    return wasReadBack(body) ? CountSource.COUNT_BY_HAND : CountSource.COUNT_OF_FILE;
+  }
+
+  private static boolean wasReadBack(JsonNode body) {
     return Member.find(body, "TaskTemplate").flatMap(task -> Member.find(task, "Runtime"))
-        .filter(runtime -> !runtime.asText().isEmpty()).isPresent() ? CountSource.COUNT_BY_HAND : CountSource.COUNT_OF_FILE;
+        .filter(runtime -> !runtime.asText().isEmpty()).isPresent();
+  }
+
+  /**
+   * Whether an unchanged spec is no request for the tag's current image. That holds for {@code docker service scale},
+   * which unlike {@code update} says nothing about credentials. It also holds for {@code docker stack deploy} if that has left a
+   * registry's tag unresolved.
+   */
+  static boolean keepsImage(Call call, Service service) {
+    if (call.header("User-Agent").filter(agent -> agent.startsWith("Docker-Client/")).isEmpty()) {
+      return false;
+    }
+    return wasReadBack(call.body()) ? call.text("registryAuthFrom").isEmpty() && call.header(CREDENTIALS).isEmpty()
+        : !service.getResolvedImage().getDigest().isEmpty();
   }
 
   private static void put(ServiceSpec.Builder spec, String credentials) {

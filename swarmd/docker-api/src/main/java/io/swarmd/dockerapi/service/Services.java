@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.BoolValue;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.CreateServiceResponse;
@@ -132,6 +133,9 @@ public final class Services {
     } else {
       request.setSpec(requests.changed(call, service));
       request.setCountSource(ServiceRequest.countSource(call, request.getSpec()));
+      if (ServiceRequest.keepsImage(call, service)) {
+        request.setResolveImage(BoolValue.of(false));
+      }
     }
     UpdateServiceResponse answer = managers.control().updateService(request.setCheckCluster(true).build());
     ObjectNode json = JsonNodeFactory.instance.objectNode();

@@ -3,6 +3,7 @@ package io.swarmd.web.change;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.BoolValue;
 import io.swarmd.api.GetNodeRequest;
 import io.swarmd.api.GetServiceRequest;
 import io.swarmd.api.Node;
@@ -86,7 +87,8 @@ public record ChangeRoutes(Managers managers) {
 
   private ObjectNode resize(Service service, ServiceSpec.Builder spec) {
     String warning = managers.control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
-        .setServiceVersion(service.getMeta().getVersion()).setSpec(spec).build()).getCountWarning();
+        .setServiceVersion(service.getMeta().getVersion()).setSpec(spec)
+        .setResolveImage(BoolValue.of(false)).build()).getCountWarning();
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     return warning.isEmpty() ? answer : answer.put("warning", warning);
   }

@@ -97,6 +97,40 @@ class ImagesBetweenNodesTest {
     awaitBuild("web", builds - 1);
   }
 
+  /** Docker 29 and deployment tools send no digest. */
+  @Test
+  void aTagMeansWhatTheManagerHadAtEachDeploy() {
+    Engine engine = engines.of(manager);
+    build(manager, "release:1");
+    engine.docker("tag", "release:1", "app:latest").orFail();
+    manager.docker("service", "create", "-d", "--name", "app", "--mode", "global", "--stop-grace-period", "0s",
+        "--update-parallelism", "0", "--update-monitor", "1h", "--no-resolve-image", "app:latest").orFail();
+    awaitBuild("app", builds);
+
+    build(manager, "app:latest");
+    manager.docker("service", "update", "-d", "--no-resolve-image", "--image", "app:latest", "app").orFail();
+    awaitBuild("app", builds);
+
+    engine.docker("tag", "release:1", "app:latest").orFail();
+    manager.docker("service", "update", "-d", "--force", "app").orFail();
+    awaitBuild("app", builds - 1);
+    assertThat(engine.docker("images", "-q", "app:latest").orFail())
+        .isEqualTo(engine.docker("images", "-q", "release:1").orFail());
+    assertThat(manager.docker("service", "inspect", "app").orFail()).doesNotContain("sha256");
+  }
+
+  @Test
+  void scalingToTheSameCountDeploysNoNewBuild() {
+    build(manager, "idle:1");
+    manager.docker("service", "create", "-d", "--name", "idle", "--replicas", "0", "--no-resolve-image", "idle:1").orFail();
+    String first = machines.swarm().service("idle").orElseThrow().getResolvedImage().getId();
+    engines.of(manager).docker("tag", PythonImage.NAME, "idle:1").orFail();
+    manager.docker("service", "scale", "-d", "idle=0").orFail();
+    assertThat(machines.swarm().service("idle").orElseThrow().getResolvedImage().getId()).isNotEmpty().isEqualTo(first);
+    machines.swarm().swarmctl().run("service", "update", "--detach", "--image", "idle:1", "idle").orFail();
+    assertThat(machines.swarm().service("idle").orElseThrow().getResolvedImage().getId()).isNotEmpty().isNotEqualTo(first);
+  }
+
   /** The files of a stack travel too, so these machines serve for that as well. */
   @Test
   void filesBesideAComposeFileReachEveryNodeAndComeBackWithTheirVersion(@TempDir Path folder) throws IOException {

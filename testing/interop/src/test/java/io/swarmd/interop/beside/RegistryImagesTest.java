@@ -134,6 +134,32 @@ class RegistryImagesTest {
     assertThat(registry.callers("separate")).hasSize(MACHINES);
   }
 
+  @Test
+  void theRegistryWinsOverAnUnpushedBuildAndAMissingTagStopsNoTask() {
+    String image = registry.name() + "/ci:latest";
+    Engine worker = engines.of(machines.nodes().get(1));
+    worker.docker("tag", PythonImage.NAME, image).orFail();
+    String unpushed = worker.docker("inspect", "-f", "{{.Id}}", image).orFail();
+    create("ci", image, "--no-resolve-image", "--constraint", "node.hostname==m2", "--update-monitor", "1h",
+        "--entrypoint", "bash -c 'sleep 1000'");
+    machines.swarm().awaitRunning("ci", 1);
+
+    push("ci:latest", "pushed");
+    manager.docker("service", "update", "-d", "--force", "ci").orFail();
+    await("the pushed image runs").atMost(Swarm.PATIENCE).ignoreExceptions().untilAsserted(() ->
+        assertThat(worker.in(worker.container("ci").orElseThrow(), "cat /built").text().strip()).isEqualTo("pushed"));
+    assertThat(worker.docker("inspect", "-f", "{{.Id}}", image).orFail()).isEqualTo(unpushed);
+
+    machines.swarm().awaitRunning("ci", 1);
+    Set<String> before = machines.swarm().containers("ci");
+    String typo = image + "-typo";
+    manager.docker("service", "update", "-d", "--update-failure-action", "rollback", "--image", typo, "ci").orFail();
+    awaitUpdate("ci", "rollback_completed");
+    assertThat(manager.docker("service", "update", "--image", typo, "ci").text())
+        .contains("update paused due to a missing image");
+    assertThat(machines.swarm().containers("ci")).isEqualTo(before);
+  }
+
   private static void logIn(String password) throws IOException {
     Path file = machines.folder().resolve("login");
     Files.writeString(file, "{\"username\":\"ci\",\"password\":\"" + password + "\"}");

@@ -191,6 +191,11 @@ public final class Engine implements AutoCloseable {
     return readJson(DockerHttpClient.Request.builder().method(DockerHttpClient.Request.Method.GET).path(path).build());
   }
 
+  public JsonNode json(String path, Map<String, String> headers) {
+    return readJson(
+        DockerHttpClient.Request.builder().method(DockerHttpClient.Request.Method.GET).path(path).putAllHeaders(headers).build());
+  }
+
   private JsonNode readJson(DockerHttpClient.Request request) {
     try (DockerHttpClient.Response response = open(request)) {
       return JSON.readTree(response.getBody());

@@ -63,7 +63,7 @@ final class EngineImages {
     if (named.isPresent() || !Blob.isDigest(digest)) {
       return named;
     }
-    return inspect(digest).or(() -> saved.id(digest).flatMap(this::remembered)).or(() -> all()
+    return inspect(digest).or(() -> saved.id(digest).or(() -> saved.idByConfig(digest)).flatMap(this::remembered)).or(() -> all()
         .filter(image -> digests(image).contains(digest)).findFirst().flatMap(image -> inspect(id(image))));
   }
 

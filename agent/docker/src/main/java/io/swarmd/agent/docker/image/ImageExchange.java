@@ -55,7 +55,7 @@ public final class ImageExchange implements AutoCloseable {
     this.engine = engine;
     this.images = new EngineImages(engine, new SavedImages(
         directory.resolve("saved"), id -> engine.open("/images/" + id + "/get").getBody(), InstantSource.system()));
-    this.names = new LocalNames(images);
+    this.names = new LocalNames(images, new OwnTags(directory.resolve("own-tags")));
     this.received = new ReceivedBlobs(directory.resolve("received"), InstantSource.system());
     sweeper.scheduleWithFixedDelay(this::sweep, SWEEP.toSeconds(), SWEEP.toSeconds(), TimeUnit.SECONDS);
   }
@@ -104,7 +104,12 @@ public final class ImageExchange implements AutoCloseable {
    * @param offered what another node said of the image; empty if this node had it already
    */
   public String name(String id, ImageReference wanted, Optional<ImageDescription> offered) {
-    return names.give(id, wanted, offered);
+    return names.give(id, wanted, offered, false);
+  }
+
+  /** Like {@link #name}, for an image that has just arrived. That may take over a tag which swarmd has set. */
+  public String nameArrived(String id, ImageReference wanted, Optional<ImageDescription> offered) {
+    return names.give(id, wanted, offered, true);
   }
 
   ClusterImages cluster() {
@@ -112,7 +117,7 @@ public final class ImageExchange implements AutoCloseable {
   }
 
   public OfferedImages offered() {
-    return new ImageRequestHandler(images, received, permits);
+    return new ImageRequestHandler(images, names, new RegistryLookup(engine), received, permits);
   }
 
   Engine engine() {

@@ -32,11 +32,16 @@ final class ImageRequestHandler implements OfferedImages {
   private static final Duration BEGINS_WITHIN = Duration.ofSeconds(30);
 
   private final EngineImages images;
+  private final LocalNames names;
+  private final RegistryLookup registries;
   private final ReceivedBlobs received;
   private final ReadPermits permits;
 
-  ImageRequestHandler(EngineImages images, ReceivedBlobs received, ReadPermits permits) {
+  ImageRequestHandler(EngineImages images, LocalNames names, RegistryLookup registries, ReceivedBlobs received,
+      ReadPermits permits) {
     this.images = images;
+    this.names = names;
+    this.registries = registries;
     this.received = received;
     this.permits = permits;
   }
@@ -59,6 +64,7 @@ final class ImageRequestHandler implements OfferedImages {
           }
         }
       }
+      case REGISTRY -> answer.write(registries.ask(call.getRegistry()).toByteArray());
       case LIST -> answer.write(list().toByteArray());
       case REMOVE -> answer.write(remove(call.getRemove().getIdsList()).toByteArray());
       case PERMIT -> {
@@ -91,6 +97,7 @@ final class ImageRequestHandler implements OfferedImages {
         .setFromRegistry(images.isFromRegistry(request.getReference(), image)).addAllNames(EngineImages.names(image))
         .addAllArchitectures(images.architectures(image)).setOriginUnknown(EngineImages.isOfUnknownOrigin(image))
         .addAllVolumes(image.at("/Config/Volumes").propertyStream().map(Map.Entry::getKey).toList())
+        .setTaggedBySwarmd(names.isOwnTag(request.getReference()))
         .setCreatedSeconds(Math.max(0, EngineImages.created(image).getEpochSecond()));
     if (request.getBrief()) {
       images.digests(image).stream().sorted().findFirst()

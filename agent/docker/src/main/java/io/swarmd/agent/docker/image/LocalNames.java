@@ -17,17 +17,26 @@ final class LocalNames {
   private static final int KEPT_OF_TAG = 100;
 
   private final EngineImages images;
+  private final OwnTags ownTags;
 
-  LocalNames(EngineImages images) {
+  LocalNames(EngineImages images, OwnTags ownTags) {
     this.images = images;
+    this.ownTags = ownTags;
+  }
+
+  /** Whether the reference is a tag that swarmd has set. It is read under the lock, because a task may be moving it. */
+  synchronized boolean isOwnTag(String reference) {
+    return !reference.contains("sha256:")
+        && images.find(reference).filter(image -> ownTags.isOwn(reference, EngineImages.id(image))).isPresent();
   }
 
   /**
    * Returns a name that the image has now.
    *
    * @param offered what another node said of the image; empty if this node had it already
+   * @param hasArrived whether the image is new on this node
    */
-  synchronized String give(String id, ImageReference wanted, Optional<ImageDescription> offered) {
+  synchronized String give(String id, ImageReference wanted, Optional<ImageDescription> offered, boolean hasArrived) {
     String tag = ImageName.of(wanted.text()).tag();
     String plain = wanted.repository() + ":" + tag;
     Optional<JsonNode> holder = tag.isEmpty() ? Optional.empty() : images.inspect(plain);
@@ -35,9 +44,13 @@ final class LocalNames {
       return plain;
     }
     boolean getsTag = !tag.isEmpty() && offered.filter(image -> isCalled(image, plain)).isPresent()
-        && (holder.isEmpty() || replaces(id, wanted, offered.get(), holder.get()));
+        && (holder.isEmpty() || hasArrived && ownTags.isOwn(plain, EngineImages.id(holder.get()))
+            || isLikePull(wanted, offered.get(), holder.get()));
     String given = getsTag ? tag : tagWithId(tag, id);
     images.name(id, wanted.repository(), given);
+    if (getsTag) {
+      ownTags.add(plain, id);
+    }
     return wanted.repository() + ":" + given;
   }
 
@@ -45,10 +58,10 @@ final class LocalNames {
     return image.getNamesList().stream().map(ImageName::of).anyMatch(ImageName.of(name)::equals);
   }
 
-  /** The source's tag may be outdated. Only a registry moves a tag to an older image, as in a pull. */
-  private boolean replaces(String id, ImageReference wanted, ImageDescription offered, JsonNode holder) {
-    return !wanted.isPinned() && offered.getFromRegistry() && images.isFromRegistry(wanted.text(), holder)
-        || images.inspect(id).filter(image -> EngineImages.created(image).isAfter(EngineImages.created(holder))).isPresent();
+  /** For a tag that managers could not resolve, one node pulls for all. */
+  private boolean isLikePull(ImageReference wanted, ImageDescription offered, JsonNode holder) {
+    return !wanted.isPinned() && offered.getFromRegistry() && !offered.getOriginUnknown()
+        && images.isFromRegistry(wanted.text(), holder) && !EngineImages.isOfUnknownOrigin(holder);
   }
 
   /** With the word sha256 in it, this is not mistaken for a tag that ends in a commit's hash. */

@@ -88,7 +88,13 @@ public record TaskContainer(
 
   /** The logins that came with the task, in the order in which to try them. */
   public List<AuthConfig> logins() {
-    String fallback = RegistryLogin.fallback(task.getSpec().getContainer().getPullOptions().getRegistryAuth());
+    return logins(task.getSpec().getContainer().getPullOptions().getRegistryAuth());
+  }
+
+  /** The same from the text of the pull options. */
+  public static List<AuthConfig> logins(String registryAuth) {
+    AuthConfig credentials = RegistryCredentials.parse(registryAuth);
+    String fallback = RegistryLogin.fallback(registryAuth);
     try {
       return List.of(credentials, RegistryCredentials.parse(fallback));
     } catch (IllegalArgumentException unreadable) {

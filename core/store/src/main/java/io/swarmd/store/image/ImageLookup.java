@@ -1,0 +1,42 @@
+package io.swarmd.store.image;
+
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.ResolvedImage;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Asks nodes and registries about the image of a service (dispatch sheet, 13.8). Calls end within seconds, and never fail. */
+public interface ImageLookup {
+
+  /** For managers that cannot call nodes. */
+  ImageLookup NONE = new ImageLookup() {
+    @Override
+    public CompletableFuture<Optional<ResolvedImage>> resolve(ServiceSpec spec, String managerId, boolean isNew) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    @Override
+    public CompletableFuture<Optional<Missing>> findMissing(ServiceSpec spec, String managerId) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+  };
+
+  /**
+   * No node has an image or can pull it.
+   *
+   * @param isFinal false if the registry failed, and so may have the image
+   */
+  record Missing(String reason, boolean isFinal) {}
+
+  /**
+   * Returns what the spec's tag means now; empty if that is unknown.
+   *
+   * @param spec with what the tag has meant so far, if anything
+   * @param managerId the node that the client called
+   * @param isNew whether the service is being created
+   */
+  CompletableFuture<Optional<ResolvedImage>> resolve(ServiceSpec spec, String managerId, boolean isNew);
+
+  /** Returns empty if the spec's image is available, or if that is unknown. */
+  CompletableFuture<Optional<Missing>> findMissing(ServiceSpec spec, String managerId);
+}

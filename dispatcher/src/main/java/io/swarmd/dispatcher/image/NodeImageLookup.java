@@ -1,0 +1,228 @@
+package io.swarmd.dispatcher.image;
+
+import io.grpc.Status;
+import io.swarmd.api.ContainerSpec;
+import io.swarmd.api.Node;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.DescribeImageRequest;
+import io.swarmd.api.v1.ImageCall;
+import io.swarmd.api.v1.ImageDescription;
+import io.swarmd.api.v1.RegistryAnswer;
+import io.swarmd.api.v1.RegistryQuery;
+import io.swarmd.api.v1.ResolvedImage;
+import io.swarmd.dispatcher.assignment.ClusterLogins;
+import io.swarmd.dispatcher.image.NodeQuery.Outcome;
+import io.swarmd.loop.Environment;
+import io.swarmd.model.constraint.ServiceConstraints;
+import io.swarmd.model.image.ImageName;
+import io.swarmd.model.image.RegistryLogin;
+import io.swarmd.model.image.RegistryRefusal;
+import io.swarmd.model.image.ResolvedImages;
+import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.platform.PlatformMatch;
+import io.swarmd.model.release.Release;
+import io.swarmd.model.service.ServiceOption;
+import io.swarmd.store.Store;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.image.ImageLookup;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** Looks images up on nodes, and through them at registries (dispatch sheet, 13.8). Thread-safe. */
+public final class NodeImageLookup implements ImageLookup {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration REGISTRY_TIMEOUT_IN_CREATE = Duration.ofSeconds(3);
+  /** For so long, creates do not wait again for a registry that did not answer. */
+  private static final Duration SILENCE_REMEMBERED = Duration.ofMinutes(1);
+
+  private final Environment environment;
+  private final Store store;
+  private final ImageCalls nodes;
+  private final Map<String, Long> silentSinceByHost = new ConcurrentHashMap<>();
+
+  public NodeImageLookup(Environment environment, Store store, ImageCalls nodes) {
+    this.environment = environment;
+    this.store = store;
+    this.nodes = nodes;
+  }
+
+  @Override
+  public CompletableFuture<Optional<ResolvedImage>> resolve(ServiceSpec spec, String managerId, boolean isNew) {
+    return search(spec, managerId, isNew).map(Search::resolve).orElseGet(NodeImageLookup::nothing);
+  }
+
+  @Override
+  public CompletableFuture<Optional<Missing>> findMissing(ServiceSpec spec, String managerId) {
+    return search(spec, managerId, false).map(Search::findMissing).orElseGet(NodeImageLookup::nothing);
+  }
+
+  /** Empty if no node can be asked. */
+  private Optional<Search> search(ServiceSpec spec, String managerId, boolean isNew) {
+    StoreView view = store.view();
+    return view.get(Table.NODE, managerId).filter(NodeImageLookup::asksRegistries)
+        .or(() -> view.all(Table.NODE).stream().filter(NodeImageLookup::asksRegistries).findFirst())
+        .map(first -> new Search(spec, managerId, first.getId(), isNew, view));
+  }
+
+  private static boolean asksRegistries(Node node) {
+    String executor = node.getDescription().getEngine().getLabelsOrDefault(NetworkCarrier.EXECUTOR_LABEL, "");
+    return executor.equals("docker") && NodeQuery.isAskable(node) && !Release.FIFTH.isUnknownTo(node.getDescription());
+  }
+
+  private static <T> CompletableFuture<Optional<T>> nothing() {
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  private static <T> CompletableFuture<Optional<T>> result(T value) {
+    return CompletableFuture.completedFuture(Optional.of(value));
+  }
+
+  private static NodeQuery<ImageDescription> describing(String reference) {
+    DescribeImageRequest request = DescribeImageRequest.newBuilder().setReference(reference).setBrief(true).build();
+    return new NodeQuery<>(ImageCall.newBuilder().setDescribe(request).build(), ImageDescription.parser(), TIMEOUT);
+  }
+
+  /** The questions for one spec. */
+  private final class Search {
+
+    private final ServiceSpec spec;
+    private final ContainerSpec container;
+    private final String managerId;
+    /** Asks the registry: the manager, or another node if that has no Engine. */
+    private final String firstNodeId;
+    private final boolean isNew;
+    private final StoreView view;
+
+    Search(ServiceSpec spec, String managerId, String firstNodeId, boolean isNew, StoreView view) {
+      this.spec = spec;
+      this.container = spec.getTask().getContainer();
+      this.managerId = managerId;
+      this.firstNodeId = firstNodeId;
+      this.isNew = isNew;
+      this.view = view;
+    }
+
+    CompletableFuture<Optional<ResolvedImage>> resolve() {
+      CompletableFuture<ImageDescription> onManager = firstNodeId.equals(managerId) && !isRegistryOnly()
+          ? describing(container.getImage()).ask(managerId, nodes)
+          : CompletableFuture.completedFuture(ImageDescription.getDefaultInstance());
+      return onManager.thenCompose(this::resolveWith).exceptionally(_ -> Optional.empty());
+    }
+
+    private CompletableFuture<Optional<ResolvedImage>> resolveWith(ImageDescription own) {
+      if (TagChoice.isOwnBuild(own) && ImageName.of(container.getImage()).isPlain()) {
+        return result(byId(own));
+      }
+      return askRegistry(container.getImage()).thenCompose(answer -> answer.getDigest().isEmpty()
+          ? resolveWithoutRegistry(own, !answer.getError().isEmpty())
+          : result(ResolvedImage.newBuilder().setReference(container.getImage()).setDigest(answer.getDigest()).build()));
+    }
+
+    /** @param isRefused false if the registry was silent, and so may still give the image to a task */
+    private CompletableFuture<Optional<ResolvedImage>> resolveWithoutRegistry(ImageDescription own, boolean isRefused) {
+      if (TagChoice.isOwnBuild(own)) {
+        return result(byId(own));
+      }
+      boolean wasOfNode = ResolvedImages.id(container).isPresent();
+      if (isRegistryOnly() || !isRefused && !wasOfNode) {
+        return nothing();
+      }
+      if (ResolvedImages.of(container).isPresent() && !wasOfNode) {
+        // An outage of the registry must not bring an unpushed build or an outdated copy into the service.
+        return result(container.getResolvedImage());
+      }
+      return askAllNodes(container.getImage()).thenApply(TagChoice::found).thenApply(this::chooseAmong);
+    }
+
+    private Optional<ResolvedImage> chooseAmong(Map<String, ImageDescription> found) {
+      Optional<ImageDescription> best = TagChoice.ranked(found, managerId, view).stream().map(Map.Entry::getValue).findFirst();
+      if (ResolvedImages.of(container).isPresent() && best.map(ImageDescription::getTaggedBySwarmd).orElse(true)) {
+        return ResolvedImages.of(container);
+      }
+      // A pulled image may be outdated, and the node of a task may have a login that the manager lacks.
+      return best.filter(image -> !image.getFromRegistry() || image.getOriginUnknown()).map(this::byId);
+    }
+
+    private ResolvedImage byId(ImageDescription image) {
+      List<String> architectures = Stream.concat(Stream.of(image.getArchitecture()), image.getArchitecturesList().stream())
+          .filter(name -> !name.isEmpty()).map(PlatformMatch::normalisedArchitecture).distinct().sorted().toList();
+      return ResolvedImage.newBuilder().setReference(container.getImage()).setId(image.getId()).addAllArchitectures(architectures)
+          .build();
+    }
+
+    private boolean isRegistryOnly() {
+      return ServiceOption.REGISTRY_ONLY.isOn(spec);
+    }
+
+    CompletableFuture<Optional<Missing>> findMissing() {
+      ServiceConstraints constraints = ServiceConstraints.of(spec.getTask());
+      List<Node> candidates = view.all(Table.NODE).stream().filter(constraints::met).filter(this::mayRunImage).toList();
+      if (candidates.isEmpty() || !candidates.stream().allMatch(NodeQuery::isAskable)) {
+        return nothing();
+      }
+      String reference = ResolvedImages.exactReference(container);
+      return askAllNodes(reference).thenCompose(outcomes -> {
+        if (!outcomes.values().stream().allMatch(outcome -> outcome.isAnswer() && outcome.answer().getId().isEmpty())) {
+          return nothing();
+        }
+        return WantedImage.isId(reference) ? result(new Missing("no node has " + reference, true))
+            : findMissingAtRegistry(reference, candidates);
+      });
+    }
+
+    private boolean mayRunImage(Node node) {
+      boolean isKeptOff = NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE
+          && ServiceOption.BUILT_IMAGE.value(spec.getAnnotations()).filter(container.getImage()::equals).isPresent();
+      return !isKeptOff && !NodeFitness.down(node) && !NetworkCarrier.runsProcesses(node.getDescription());
+    }
+
+    /** Nodes have routes and credential helpers of their own, so all of them must fail. Usually the first one does not. */
+    private CompletableFuture<Optional<Missing>> findMissingAtRegistry(String reference, List<Node> candidates) {
+      List<String> others = candidates.stream().map(Node::getId).filter(id -> !id.equals(firstNodeId)).toList();
+      return askRegistry(reference).thenCompose(first -> {
+        if (first.getError().isEmpty()) {
+          return nothing();
+        }
+        Missing missing = new Missing("no node has it, and the registry answered: " + first.getError(),
+            RegistryRefusal.of(first.getError()) == RegistryRefusal.DENIED);
+        return registryQuery(reference).askAll(others, nodes).thenApply(outcomes -> Optional.of(missing).filter(_ ->
+            outcomes.values().stream().allMatch(outcome -> outcome.isAnswer() && !outcome.answer().getError().isEmpty())));
+      });
+    }
+
+    private CompletableFuture<Map<String, Outcome<ImageDescription>>> askAllNodes(String reference) {
+      return describing(reference).askAll(NodeQuery.askable(view).stream().map(Node::getId).toList(), nodes);
+    }
+
+    /** The answer is empty if none came. */
+    private CompletableFuture<RegistryAnswer> askRegistry(String reference) {
+      String host = ImageName.of(reference).host();
+      silentSinceByHost.values().removeIf(since -> environment.monotonicNanos() - since > SILENCE_REMEMBERED.toNanos());
+      if (isNew && silentSinceByHost.containsKey(host)) {
+        return CompletableFuture.completedFuture(RegistryAnswer.getDefaultInstance());
+      }
+      return registryQuery(reference).ask(firstNodeId, nodes).exceptionally(failure -> {
+        if (Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED) {
+          silentSinceByHost.put(host, environment.monotonicNanos());
+        }
+        return RegistryAnswer.getDefaultInstance();
+      });
+    }
+
+    private NodeQuery<RegistryAnswer> registryQuery(String reference) {
+      String own = container.getPullOptions().getRegistryAuth();
+      String login = ClusterLogins.find(reference, view).map(ofSwarm -> RegistryLogin.withFallback(ofSwarm, own)).orElse(own);
+      RegistryQuery query = RegistryQuery.newBuilder().setReference(reference).setRegistryAuth(login).build();
+      return new NodeQuery<>(ImageCall.newBuilder().setRegistry(query).build(), RegistryAnswer.parser(),
+          isNew ? REGISTRY_TIMEOUT_IN_CREATE : TIMEOUT);
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package io.swarmd.dispatcher.image;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.api.NodeStatus;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.RegistryAnswer;
+import io.swarmd.api.v1.ResolvedImage;
+import io.swarmd.dispatcher.Samples;
+import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.image.ResolvedImages;
+import io.swarmd.store.image.ImageLookup;
+import io.swarmd.store.simulated.StoreFixture;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The client calls the manager n1; n2 and n3 are workers. */
+class NodeImageLookupTest {
+
+  private static final String TAG = "registry.example/app:1";
+
+  private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
+  private final StoreFixture store = StoreFixture.leading(environment);
+  private final ScriptedNodes nodes = new ScriptedNodes();
+  private final NodeImageLookup lookup = new NodeImageLookup(environment, store.store(), nodes);
+
+  @BeforeEach
+  void addNodes() {
+    List.of("n1", "n2", "n3").forEach(id -> store.commit(ImageFinderTest.node(id, "x86_64")));
+  }
+
+  private static ServiceSpec spec(String image) {
+    ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+    spec.getTaskBuilder().getContainerBuilder().setImage(image);
+    return spec.build();
+  }
+
+  private ServiceSpec resolved(ServiceSpec spec) {
+    return ResolvedImages.with(spec, lookup.resolve(spec, "n1", false).resultNow());
+  }
+
+  private String meaning(ServiceSpec spec) {
+    return ResolvedImages.exactReference(resolved(spec).getTask().getContainer());
+  }
+
+  private void registryFails(String error) {
+    List.of("n1", "n2", "n3").forEach(id -> nodes.registry.put(id, RegistryAnswer.newBuilder().setError(error).build()));
+  }
+
+  private void registryAnswers(String nodeId) {
+    nodes.registry.put(nodeId, RegistryAnswer.newBuilder().setDigest("sha256:pushed").build());
+  }
+
+  private Optional<ImageLookup.Missing> missing() {
+    return lookup.findMissing(spec(TAG), "n1").resultNow();
+  }
+
+  @Test
+  void theRegistryComesFirstThenTheCalledManagerThenOtherNodes() {
+    registryFails("manifest unknown");
+    nodes.put("n2", TAG, ScriptedNodes.image("newer", false, 2));
+    assertThat(meaning(spec(TAG))).isEqualTo("sha256:id-newer");
+    nodes.put("n1", TAG, ScriptedNodes.image("older", false, 1));
+    assertThat(meaning(spec(TAG))).isEqualTo("sha256:id-older");
+    assertThat(lookup.resolve(spec(TAG), "n2", false).resultNow()).map(ResolvedImage::getId).contains("sha256:id-newer");
+    registryAnswers("n1");
+    assertThat(meaning(spec(TAG))).isEqualTo(TAG + "@sha256:pushed");
+  }
+
+  @Test
+  void theManagersBuildWithAPlainNameTakesOneCall() {
+    nodes.put("n1", "app", ScriptedNodes.image("built", false, 1));
+    assertThat(meaning(spec("app"))).isEqualTo("sha256:id-built");
+    assertThat(nodes.calls).containsExactly("has n1 app");
+  }
+
+  @Test
+  void aCopyThatTheManagerReceivedDoesNotHideANewBuild() {
+    registryFails("denied");
+    nodes.put("n1", "app", ScriptedNodes.image("received", false, 2).toBuilder().setTaggedBySwarmd(true).build());
+    nodes.put("n3", "app", ScriptedNodes.image("built", false, 1));
+    ServiceSpec running = resolved(spec("app"));
+    nodes.away.add("n3");
+    assertThat(meaning(running)).isEqualTo("sha256:id-built");
+  }
+
+  @Test
+  void anOutageOfTheRegistryBringsNoUnpushedBuild() {
+    nodes.put("n2", TAG, ScriptedNodes.image("unpushed", false, 1));
+    assertThat(meaning(spec(TAG))).as("silence means unknown").isEqualTo(TAG);
+    registryAnswers("n1");
+    ServiceSpec running = resolved(spec(TAG));
+    registryFails("connection refused");
+    assertThat(meaning(running)).isEqualTo(TAG + "@sha256:pushed");
+  }
+
+  @Test
+  void createsWaitForASilentRegistryOnceAMinute() {
+    assertThat(lookup.resolve(spec(TAG), "n1", true).resultNow()).isEmpty();
+    registryAnswers("n1");
+    assertThat(lookup.resolve(spec(TAG), "n1", true).resultNow()).isEmpty();
+    environment.runFor(Duration.ofSeconds(61));
+    assertThat(lookup.resolve(spec(TAG), "n1", true).resultNow()).isPresent();
+  }
+
+  @Test
+  void anImageIsMissingOnlyIfEveryNodeSaysSo() {
+    assertThat(missing()).as("the registry is silent").isEmpty();
+    registryFails("connection refused");
+    assertThat(missing()).map(ImageLookup.Missing::isFinal).contains(false);
+    registryAnswers("n3");
+    assertThat(missing()).as("one node can pull it").isEmpty();
+    registryFails("manifest unknown");
+    assertThat(missing()).map(ImageLookup.Missing::isFinal).contains(true);
+
+    nodes.away.add("n2");
+    assertThat(missing()).as("one node is silent").isEmpty();
+    nodes.away.clear();
+    nodes.put("n2", TAG, ScriptedNodes.image("pulled", true, 1));
+    assertThat(missing()).as("one node has it").isEmpty();
+    nodes.forget("n2");
+    store.commit(Samples.node("stock", NodeStatus.State.READY));
+    assertThat(missing()).as("a stock Engine may have it").isEmpty();
+  }
+}

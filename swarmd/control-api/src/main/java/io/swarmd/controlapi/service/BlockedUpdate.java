@@ -1,0 +1,54 @@
+package io.swarmd.controlapi.service;
+
+import io.swarmd.api.Service;
+import io.swarmd.api.UpdateConfig.FailureAction;
+import io.swarmd.api.UpdateStatus;
+import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.model.update.SpecChange;
+import io.swarmd.model.update.UpdateRule;
+import io.swarmd.store.image.ImageLookup;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Pauses or rolls back an update whose image is missing, before it stops a task (dispatch sheet, 13.8). Pure. */
+final class BlockedUpdate {
+
+  private BlockedUpdate() {}
+
+  /** Returns the service to store after the update; empty if the update may start. */
+  static Optional<Service> of(Service before, Service updated, ImageLookup.Missing missing, Instant now) {
+    UpdateRule rule = UpdateRule.of(updated);
+    boolean toleratesFailures = rule.failureAction() == FailureAction.CONTINUE || rule.maxFailureRatio() > 0;
+    if (toleratesFailures && !missing.isFinal()) {
+      return Optional.empty();
+    }
+    String why = "a missing image: No such image: " + updated.getSpec().getTask().getContainer().getImage()
+        + " (" + missing.reason() + ")";
+    boolean isRollback = updated.getUpdateStatus().getState() == UpdateState.ROLLBACK_STARTED;
+    if (!isRollback && rollsBack(before, updated, rule)) {
+      return with(SpecChange.takenBack(updated), UpdateState.ROLLBACK_STARTED, "update rolled back due to " + why, now);
+    }
+    Service.Builder paused = updated.toBuilder();
+    if (updated.getRollout().hasTrial()) {
+      paused.getRolloutBuilder().getTrialBuilder().setFailure(why).clearPromote();
+    }
+    return with(paused, isRollback ? UpdateState.ROLLBACK_PAUSED : UpdateState.PAUSED, "update paused due to " + why, now);
+  }
+
+  private static boolean rollsBack(Service before, Service updated, UpdateRule rule) {
+    if (updated.getRollout().hasTrial()) {
+      return RolloutPolicy.of(updated.getSpec()).filter(RolloutPolicy::pausesOnFailure).isEmpty();
+    }
+    // The image of a paused update may be missing, too.
+    UpdateState state = before.getUpdateStatus().getState();
+    return rule.failureAction() == FailureAction.ROLLBACK && updated.hasPreviousSpec()
+        && state != UpdateState.PAUSED && state != UpdateState.ROLLBACK_PAUSED;
+  }
+
+  private static Optional<Service> with(Service.Builder service, UpdateState state, String message, Instant now) {
+    return Optional.of(service.setUpdateStatus(
+        UpdateStatus.newBuilder().setState(state).setMessage(message).setStartedAt(WireTime.timestamp(now))).build());
+  }
+}

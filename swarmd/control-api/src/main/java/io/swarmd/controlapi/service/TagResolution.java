@@ -1,0 +1,133 @@
+package io.swarmd.controlapi.service;
+
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.UpdateStatus;
+import io.swarmd.api.v1.ResolvedImage;
+import io.swarmd.identity.Caller;
+import io.swarmd.model.image.ImageName;
+import io.swarmd.model.image.ResolvedImages;
+import io.swarmd.model.oneoff.OneOff;
+import io.swarmd.model.release.Release;
+import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.update.SpecChange;
+import io.swarmd.store.Index;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.image.ImageLookup;
+import io.swarmd.store.release.UpgradeGate;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Decides when a create or an update resolves its tag, and when it checks that the image exists (dispatch sheet, 13.8). */
+final class TagResolution {
+
+  private static final ImageName HOST = ImageName.of("host");
+
+  private final ImageLookup lookup;
+  /** The manager that the client called. That forwards a call from its own socket under its own name. */
+  private final String managerId = Caller.current().forwardedBy().orElse(Caller.current().nodeId());
+
+  /** What an update stores as the meaning of its tag, and why it must not start. */
+  record Decision(Optional<ResolvedImage> resolved, Optional<ImageLookup.Missing> missing) {}
+
+  /** Call this in the context of the client's call. */
+  TagResolution(ImageLookup lookup) {
+    this.lookup = lookup;
+  }
+
+  CompletableFuture<Optional<ResolvedImage>> ofNew(ServiceSpec spec, StoreView view) {
+    Optional<ResolvedImage> inherited = ofOneOff(spec, view);
+    return inherited.isEmpty() && isResolvable(spec, view) ? lookup.resolve(ResolvedImages.without(spec), managerId, true)
+        : CompletableFuture.completedFuture(inherited);
+  }
+
+  /** A one-off command runs the image of its service. */
+  private static Optional<ResolvedImage> ofOneOff(ServiceSpec spec, StoreView view) {
+    return Optional.ofNullable(spec.getAnnotations().getLabelsMap().get(OneOff.LABEL))
+        .flatMap(name -> view.byName(Table.SERVICE, name).stream().findFirst())
+        .flatMap(service -> ResolvedImages.of(service.getSpec()));
+  }
+
+  /** @param asked the spec that the request leads to */
+  CompletableFuture<Decision> ofUpdate(UpdateServiceRequest request, Service stored, ServiceSpec asked, StoreView view) {
+    if (request.getRollback() == UpdateServiceRequest.Rollback.PREVIOUS || request.getRollbackTo() != 0) {
+      return checked(stored, asked, view);
+    }
+    ServiceSpec kept = ResolvedImages.with(asked, ResolvedImages.of(stored.getSpec()));
+    if (!isResolvable(kept, view)) {
+      return checked(stored, kept, view);
+    }
+    boolean replacesTasks = replacesAllTasks(stored, kept);
+    if (!replacesTasks && !(request.hasResolveImage() ? request.getResolveImage().getValue() : isRedeploy(stored, kept))) {
+      return checked(stored, kept, view);
+    }
+    return lookup.resolve(kept, managerId, false).thenCompose(resolved -> {
+      if (resolved.isPresent() && !resolved.equals(ResolvedImages.of(kept))) {
+        return CompletableFuture.completedFuture(new Decision(resolved, Optional.empty()));
+      }
+      // New tasks ask the registry themselves if the answer is unknown. That alone is no reason to replace any.
+      return checked(stored, replacesTasks ? ResolvedImages.with(kept, resolved) : kept, view);
+    });
+  }
+
+  private CompletableFuture<Decision> checked(Service stored, ServiceSpec spec, StoreView view) {
+    CompletableFuture<Optional<ImageLookup.Missing>> missing = hasImage(spec) && stopsTasksForImage(stored, spec, view)
+        ? lookup.findMissing(spec, managerId) : CompletableFuture.completedFuture(Optional.empty());
+    return missing.thenApply(found -> new Decision(ResolvedImages.of(spec), found));
+  }
+
+  /** Jobs and schedules have no update that could be paused. */
+  private static boolean stopsTasksForImage(Service stored, ServiceSpec spec, StoreView view) {
+    if (ServiceMode.of(spec).job() || Schedule.isSet(spec.getAnnotations())) {
+      return false;
+    }
+    String image = ResolvedImages.exactReference(spec.getTask().getContainer());
+    String before = ResolvedImages.exactReference(stored.getSpec().getTask().getContainer());
+    if (!SpecChange.isUpdating(stored) && image.equals(before)) {
+      return false;
+    }
+    List<String> running = view.find(Index.TASK_BY_SERVICE, stored.getId()).stream()
+        .filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING)
+        .map(task -> ResolvedImages.exactReference(task.getSpec().getContainer())).toList();
+    return !running.isEmpty() && !running.contains(image);
+  }
+
+  private static boolean hasImage(ServiceSpec spec) {
+    String image = spec.getTask().getContainer().getImage();
+    return !image.isEmpty() && !ImageName.of(image).isOfRepository(HOST);
+  }
+
+  /** An older leader would drop the resolved image at some later update, and replace the tasks for that. */
+  private static boolean isResolvable(ServiceSpec spec, StoreView view) {
+    String image = spec.getTask().getContainer().getImage();
+    return hasImage(spec) && !image.startsWith("sha256:") && !ImageName.of(image).hasDigest()
+        && UpgradeGate.isOpen(view, Release.FIFTH);
+  }
+
+  /** A new placement keeps the tasks that still fit. */
+  private static boolean replacesAllTasks(Service stored, ServiceSpec spec) {
+    Service.Builder changed = stored.toBuilder().setSpec(spec);
+    changed.getSpecBuilder().getTaskBuilder().setPlacement(stored.getSpec().getTask().getPlacement());
+    return SpecChange.replacesTasks(stored, changed.build());
+  }
+
+  /**
+   * Whether the same spec is sent again, as by {@code docker service update --image} with the same tag. If the tag was never
+   * resolved, nobody knows whether the tasks run another image, so they stay.
+   */
+  private static boolean isRedeploy(Service stored, ServiceSpec spec) {
+    boolean isPaused = stored.getUpdateStatus().getState() == UpdateStatus.UpdateState.PAUSED;
+    return (ResolvedImages.of(spec).isPresent() || isPaused) && outsideTasks(spec).equals(outsideTasks(stored.getSpec()))
+        && !SpecChange.replacesTasks(stored, stored.toBuilder().setSpec(spec).build());
+  }
+
+  private static ServiceSpec outsideTasks(ServiceSpec spec) {
+    return spec.toBuilder().clearTask().clearEndpoint().setUpdate(spec.getUpdate()).setRollback(spec.getRollback()).build();
+  }
+}
