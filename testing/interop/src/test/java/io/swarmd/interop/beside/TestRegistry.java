@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,9 +20,11 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,6 +33,7 @@ import java.util.regex.Pattern;
 final class TestRegistry {
 
   private static final int PORT = 5000;
+  private static final int TLS_HANDSHAKE = 0x16;
   private static final Pattern MANIFEST = Pattern.compile("/v2/(.+)/manifests/([^/]+)");
   private static final Pattern UPLOAD = Pattern.compile("/v2/(.+)/blobs/uploads/([^/]*)");
   private static final Pattern BLOB = Pattern.compile("/v2/(.+)/blobs/(sha256:[0-9a-f]+)");
@@ -90,13 +96,47 @@ final class TestRegistry {
 
   /** Runs the registry; the argument is its directory. */
   public static void main(String... arguments) throws IOException {
-    HttpServer server = HttpServer.create(new InetSocketAddress(PORT), 0);
+    Map<Integer, String> callers = new ConcurrentHashMap<>();
+    HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-    server.createContext("/", new Server(Path.of(arguments[0]))::handle);
+    server.createContext("/", new Server(Path.of(arguments[0]), callers)::handle);
     server.start();
+    try (ServerSocket listener = new ServerSocket(PORT)) {
+      while (true) {
+        Socket client = listener.accept();
+        Thread.startVirtualThread(() -> relay(client, server.getAddress(), callers));
+      }
+    }
   }
 
-  private record Server(Path directory) {
+  /** Engines try TLS first. A real registry rejects that at once, but the JDK's server would let them wait for 10 s. */
+  private static void relay(Socket client, InetSocketAddress server, Map<Integer, String> callers) {
+    try (client; Socket inner = new Socket(server.getAddress(), server.getPort())) {
+      int first = client.getInputStream().read();
+      if (first == TLS_HANDSHAKE) {
+        client.getOutputStream().write("HTTP/1.0 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+        client.getInputStream().transferTo(OutputStream.nullOutputStream());
+        return;
+      }
+      callers.put(inner.getLocalPort(), client.getInetAddress().getHostAddress());
+      inner.getOutputStream().write(first);
+      Thread.startVirtualThread(() -> copy(inner, client));
+      copy(client, inner);
+    } catch (IOException _) {
+      // The client has left.
+    }
+  }
+
+  private static void copy(Socket from, Socket to) {
+    try (to) {
+      from.getInputStream().transferTo(to.getOutputStream());
+    } catch (IOException _) {
+      // The other direction has closed the connection.
+    }
+  }
+
+  /** @param callers the addresses of clients, by the port from which they are relayed */
+  private record Server(Path directory, Map<Integer, String> callers) {
 
     void handle(HttpExchange call) throws IOException {
       try (call) {
@@ -119,7 +159,7 @@ final class TestRegistry {
           upload(call, path, upload.group(2));
         } else if (blob.matches()) {
           if (call.getRequestMethod().equals("GET") && isLayer(directory.resolve(blob.group(2)))) {
-            Files.writeString(directory.resolve("fetched"), call.getRemoteAddress().getAddress().getHostAddress() + " "
+            Files.writeString(directory.resolve("fetched"), callers.get(call.getRemoteAddress().getPort()) + " "
                 + blob.group(1) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
           }
           send(call, blob.group(2), "application/octet-stream");
