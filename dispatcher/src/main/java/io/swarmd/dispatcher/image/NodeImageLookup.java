@@ -38,15 +38,19 @@ import java.util.stream.Stream;
 /** Looks images up on nodes, and through them at registries (dispatch sheet, 13.8). Thread-safe. */
 public final class NodeImageLookup implements ImageLookup {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  /** An update may ask the registry once and all nodes twice, within the 20 s that the Docker API waits for it. */
+  private static final Duration ALL_NODES_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration REGISTRY_TIMEOUT_IN_CREATE = Duration.ofSeconds(3);
-  /** For so long, creates do not wait again for a registry that did not answer. */
+  /** For so long, no call waits again for a registry that did not answer within its timeout. */
   private static final Duration SILENCE_REMEMBERED = Duration.ofMinutes(1);
 
   private final Environment environment;
   private final Store store;
   private final ImageCalls nodes;
-  private final Map<String, Long> silentSinceByHost = new ConcurrentHashMap<>();
+  private final Map<Silence, Long> silentSince = new ConcurrentHashMap<>();
+
+  private record Silence(String host, Duration timeout) {}
 
   public NodeImageLookup(Environment environment, Store store, ImageCalls nodes) {
     this.environment = environment;
@@ -85,9 +89,9 @@ public final class NodeImageLookup implements ImageLookup {
     return CompletableFuture.completedFuture(Optional.of(value));
   }
 
-  private static NodeQuery<ImageDescription> describing(String reference) {
+  private static NodeQuery<ImageDescription> describing(String reference, Duration timeout) {
     DescribeImageRequest request = DescribeImageRequest.newBuilder().setReference(reference).setBrief(true).build();
-    return new NodeQuery<>(ImageCall.newBuilder().setDescribe(request).build(), ImageDescription.parser(), TIMEOUT);
+    return new NodeQuery<>(ImageCall.newBuilder().setDescribe(request).build(), ImageDescription.parser(), timeout);
   }
 
   /** The questions for one spec. */
@@ -112,7 +116,7 @@ public final class NodeImageLookup implements ImageLookup {
 
     CompletableFuture<Optional<ResolvedImage>> resolve() {
       CompletableFuture<ImageDescription> onManager = firstNodeId.equals(managerId) && !isRegistryOnly()
-          ? describing(container.getImage()).ask(managerId, nodes)
+          ? describing(container.getImage(), TIMEOUT).ask(managerId, nodes)
           : CompletableFuture.completedFuture(ImageDescription.getDefaultInstance());
       return onManager.thenCompose(this::resolveWith).exceptionally(_ -> Optional.empty());
     }
@@ -193,36 +197,40 @@ public final class NodeImageLookup implements ImageLookup {
         }
         Missing missing = new Missing("no node has it, and the registry answered: " + first.getError(),
             RegistryRefusal.of(first.getError()) == RegistryRefusal.DENIED);
-        return registryQuery(reference).askAll(others, nodes).thenApply(outcomes -> Optional.of(missing).filter(_ ->
-            outcomes.values().stream().allMatch(outcome -> outcome.isAnswer() && !outcome.answer().getError().isEmpty())));
+        return registryQuery(reference, ALL_NODES_TIMEOUT).askAll(others, nodes)
+            .thenApply(outcomes -> Optional.of(missing).filter(_ -> outcomes.values().stream().allMatch(Search::isRefusal)));
       });
     }
 
+    private static boolean isRefusal(Outcome<RegistryAnswer> outcome) {
+      return outcome.isAnswer() && !outcome.answer().getError().isEmpty();
+    }
+
     private CompletableFuture<Map<String, Outcome<ImageDescription>>> askAllNodes(String reference) {
-      return describing(reference).askAll(NodeQuery.askable(view).stream().map(Node::getId).toList(), nodes);
+      return describing(reference, ALL_NODES_TIMEOUT).askAll(NodeQuery.askable(view).stream().map(Node::getId).toList(), nodes);
     }
 
     /** The answer is empty if none came. */
     private CompletableFuture<RegistryAnswer> askRegistry(String reference) {
-      String host = ImageName.of(reference).host();
-      silentSinceByHost.values().removeIf(since -> environment.monotonicNanos() - since > SILENCE_REMEMBERED.toNanos());
-      if (isNew && silentSinceByHost.containsKey(host)) {
+      NodeQuery<RegistryAnswer> query = registryQuery(reference, isNew ? REGISTRY_TIMEOUT_IN_CREATE : TIMEOUT);
+      Silence silence = new Silence(ImageName.of(reference).host(), query.limit());
+      silentSince.values().removeIf(since -> environment.monotonicNanos() - since > SILENCE_REMEMBERED.toNanos());
+      if (silentSince.containsKey(silence)) {
         return CompletableFuture.completedFuture(RegistryAnswer.getDefaultInstance());
       }
-      return registryQuery(reference).ask(firstNodeId, nodes).exceptionally(failure -> {
+      return query.ask(firstNodeId, nodes).exceptionally(failure -> {
         if (Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED) {
-          silentSinceByHost.put(host, environment.monotonicNanos());
+          silentSince.put(silence, environment.monotonicNanos());
         }
         return RegistryAnswer.getDefaultInstance();
       });
     }
 
-    private NodeQuery<RegistryAnswer> registryQuery(String reference) {
+    private NodeQuery<RegistryAnswer> registryQuery(String reference, Duration timeout) {
       String own = container.getPullOptions().getRegistryAuth();
       String login = ClusterLogins.find(reference, view).map(ofSwarm -> RegistryLogin.withFallback(ofSwarm, own)).orElse(own);
       RegistryQuery query = RegistryQuery.newBuilder().setReference(reference).setRegistryAuth(login).build();
-      return new NodeQuery<>(ImageCall.newBuilder().setRegistry(query).build(), RegistryAnswer.parser(),
-          isNew ? REGISTRY_TIMEOUT_IN_CREATE : TIMEOUT);
+      return new NodeQuery<>(ImageCall.newBuilder().setRegistry(query).build(), RegistryAnswer.parser(), timeout);
     }
   }
 }

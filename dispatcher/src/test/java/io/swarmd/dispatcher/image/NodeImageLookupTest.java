@@ -91,6 +91,7 @@ class NodeImageLookupTest {
   void anOutageOfTheRegistryBringsNoUnpushedBuild() {
     nodes.put("n2", TAG, ScriptedNodes.image("unpushed", false, 1));
     assertThat(meaning(spec(TAG))).as("silence means unknown").isEqualTo(TAG);
+    environment.runFor(Duration.ofMinutes(2));
     registryAnswers("n1");
     ServiceSpec running = resolved(spec(TAG));
     registryFails("connection refused");
@@ -109,6 +110,7 @@ class NodeImageLookupTest {
   @Test
   void anImageIsMissingOnlyIfEveryNodeSaysSo() {
     assertThat(missing()).as("the registry is silent").isEmpty();
+    environment.runFor(Duration.ofMinutes(2));
     registryFails("connection refused");
     assertThat(missing()).map(ImageLookup.Missing::isFinal).contains(false);
     registryAnswers("n3");
