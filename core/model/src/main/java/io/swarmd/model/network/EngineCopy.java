@@ -28,7 +28,7 @@ public final class EngineCopy {
   /** Comma-separated DNS names of a container that was started by hand. */
   public static final String NAMES = "swarmd.names";
 
-  /** The requested address of a container that was started by hand. */
+  /** Comma-separated requested addresses of a container that was started by hand. */
   public static final String ADDRESS = "swarmd.address";
 
   /** Comma-separated subnets, each followed by a blank and its gateway. */

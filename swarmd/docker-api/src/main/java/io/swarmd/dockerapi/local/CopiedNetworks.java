@@ -62,7 +62,7 @@ public record CopiedNetworks(LocalEngine engine) {
     return copies().orElse(List.of()).stream().map(CopiedNetworks::network).toList();
   }
 
-  private static Network network(JsonNode copy) {
+  static Network network(JsonNode copy) {
     Map<String, String> options = new LinkedHashMap<>();
     copy.path("Options").properties().forEach(option -> options.put(option.getKey(), option.getValue().asText()));
     Network.Builder network = EngineCopy.network(copy.path("Name").asText(), options).toBuilder().setId(clusterId(copy));

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
@@ -36,6 +37,7 @@ final class EngineRequests {
   private static final Pattern READ = Pattern.compile("/containers/[^/]+/update");
   /** Requests whose response lists the networks of containers. */
   private static final Pattern CONTAINERS = Pattern.compile("/containers/([^/]+/)?json");
+  private static final Pattern RENAME = Pattern.compile("/containers/([^/]+)/rename");
   private static final int READ_MOST_BYTES = 4 << 20;
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -63,6 +65,14 @@ final class EngineRequests {
     long length = request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING) ? -1 : Math.max(0, request.getLength());
     if (call.method().equals("GET") && CONTAINERS.matcher(call.path()).matches()) {
       return containers(translated, body, length);
+    }
+    Matcher rename = RENAME.matcher(call.path());
+    if (call.method().equals("POST") && rename.matches()) {
+      Runnable reconnect = containers.prepareRename(rename.group(1), NetworkedContainers.nameIn(translated.address()));
+      return new EngineRequest(translated.address(), body, length, Optional.of(noContent -> {
+        reconnect.run();
+        return noContent;
+      }));
     }
     Optional<UnaryOperator<JsonNode>> older = OlderClient.answer(call, translated);
     return new EngineRequest(translated.address(), body, length, diskUsage(call, translated)

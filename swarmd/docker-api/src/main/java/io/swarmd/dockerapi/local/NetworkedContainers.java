@@ -2,15 +2,20 @@ package io.swarmd.dockerapi.local;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.dockerapi.http.Reply;
+import io.swarmd.model.address.Subnet;
 import io.swarmd.model.network.EngineCopy;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -95,8 +100,7 @@ final class NetworkedContainers {
             : entered.create(target, body, request, references.stream().filter(NetworkedContainers::isNetwork).toList());
       }
       if (!connect.matches()) {
-        Matcher named = NAME.matcher(target);
-        return create(request, named.find() ? named.group(1) : "")
+        return create(request, nameIn(target))
             ? new Prepared(target, JSON.writeValueAsBytes(request)) : new Prepared(target, body);
       }
       Optional<String> copy = copy(URLDecoder.decode(connect.group(2), StandardCharsets.UTF_8));
@@ -104,7 +108,7 @@ final class NetworkedContainers {
         return new Prepared(target, body);
       }
       if (connect.group(4) == null) {
-        addDriverOptions(request.withObject("/EndpointConfig"), nameOf(request.path("Container").asText()));
+        prepareConnect(copy.get(), request);
       }
       return new Prepared(connect.group(1) + encoded(copy.get()) + connect.group(3), JSON.writeValueAsBytes(request));
     } catch (IOException malformed) {
@@ -112,9 +116,82 @@ final class NetworkedContainers {
     }
   }
 
-  private String nameOf(String container) {
-    return engine.show("/containers/" + encoded(container) + "/json")
-        .map(shown -> shown.path("Name").asText().replaceFirst("^/", "")).orElse("");
+  /** The container name in a request's query; empty if there is none. */
+  static String nameIn(String target) {
+    Matcher named = NAME.matcher(target);
+    return named.find() ? withoutSlash(URLDecoder.decode(named.group(1), StandardCharsets.UTF_8)) : "";
+  }
+
+  private static String withoutSlash(String name) {
+    return name.replaceFirst("^/", "");
+  }
+
+  private JsonNode inspect(String container) {
+    return engine.show("/containers/" + encoded(container) + "/json").orElseGet(MissingNode::getInstance);
+  }
+
+  private void prepareConnect(String network, ObjectNode request) {
+    JsonNode container = inspect(request.path("Container").asText());
+    String name = withoutSlash(container.path("Name").asText());
+    JsonNode existing = container.path("NetworkSettings").path("Networks").path(network);
+    if (EndpointFields.isActive(existing) && container.path("State").path("Running").asBoolean()) {
+      throw new Failure(409, name + " is already attached to network " + network);
+    }
+    translate(request.withObject("/EndpointConfig"), name, network);
+    if (existing.isObject()) {
+      // In a network of its own, the Engine would keep the old settings without an error.
+      post(network, "disconnect", requestFor(container));
+    }
+  }
+
+  private void translate(ObjectNode endpoint, String containerName, String network) {
+    boolean hasAddress = !endpoint.path("IPAMConfig").isEmpty();
+    EndpointFields.translate(endpoint, containerName, hasAddress ? subnets(network) : List.of());
+  }
+
+  private List<Subnet> subnets(String network) {
+    return engine.show("/networks/" + encoded(network)).map(CopiedNetworks::network).stream()
+        .flatMap(found -> found.getIpam().getConfigsList().stream())
+        .flatMap(config -> Subnet.parse(config.getSubnet()).stream()).toList();
+  }
+
+  /**
+   * Returns what to do after the Engine has renamed a container. The name is among the driver options of its endpoints, which
+   * change only when it is connected again.
+   *
+   * @throws Failure if a running container could not be connected again, because the managers do not answer
+   */
+  Runnable prepareRename(String reference, String newName) {
+    JsonNode container = inspect(reference);
+    Map<String, ObjectNode> endpoints = new LinkedHashMap<>();
+    for (Map.Entry<String, JsonNode> network : container.path("NetworkSettings").path("Networks").properties()) {
+      if (network.getValue() instanceof ObjectNode endpoint && needsReconnect(network.getKey(), endpoint)) {
+        endpoint.remove("MacAddress");
+        EndpointFields.translate(endpoint, newName, List.of());
+        endpoints.put(network.getKey(), endpoint);
+      }
+    }
+    return () -> endpoints.forEach((network, endpoint) -> {
+      post(network, "disconnect", requestFor(container));
+      post(network, "connect", requestFor(container).set("EndpointConfig", endpoint));
+    });
+  }
+
+  private boolean needsReconnect(String network, JsonNode endpoint) {
+    boolean isTask = endpoint.path("DriverOpts").has(EngineCopy.TASK);
+    return !isTask && copy(network).isPresent() && (!EndpointFields.isActive(endpoint) || cluster.apply(network).isPresent());
+  }
+
+  private static ObjectNode requestFor(JsonNode container) {
+    return JSON.createObjectNode().put("Container", container.path("Id").asText());
+  }
+
+  private void post(String network, String action, ObjectNode request) {
+    Reply reply = engine.askForWork("POST", "/networks/" + encoded(network) + "/" + action, Optional.of(request))
+        .orElseThrow(() -> new Failure(502, engine.absence()));
+    if (reply instanceof Reply.Json(int status, JsonNode error) && status >= 400) {
+      throw new Failure(status, error.path("message").asText());
+    }
   }
 
   private static String encoded(String name) {
@@ -131,7 +208,10 @@ final class NetworkedContainers {
         any = true;
         ObjectNode places = request.withObject("/NetworkingConfig/EndpointsConfig");
         ObjectNode place = places.remove(reference) instanceof ObjectNode given ? given : places.objectNode();
-        addDriverOptions(place, name);
+        if (reference.equals(mode) && !request.path("MacAddress").asText("").isEmpty()) {
+          place.set("MacAddress", request.remove("MacAddress")); // its place before API 1.44
+        }
+        translate(place, name, copy.get());
         places.set(copy.get(), place);
         if (reference.equals(mode)) {
           request.withObject("/HostConfig").put("NetworkMode", copy.get());
@@ -139,26 +219,5 @@ final class NetworkedContainers {
       }
     }
     return any;
-  }
-
-  /**
-   * Passes aliases and a fixed address as driver options: the Engine keeps them to itself, or refuses them for networks whose
-   * addresses it does not assign.
-   */
-  private static void addDriverOptions(ObjectNode place, String name) {
-    List<String> names = new ArrayList<>();
-    if (!name.isEmpty()) {
-      names.add(name);
-    }
-    place.path("Aliases").forEach(alias -> names.add(alias.asText()));
-    String address = place.path("IPAMConfig").path("IPv4Address").asText();
-    place.remove("IPAMConfig");
-    ObjectNode options = place.path("DriverOpts") instanceof ObjectNode given ? given : place.putObject("DriverOpts");
-    if (!names.isEmpty()) {
-      options.put(EngineCopy.NAMES, String.join(",", names));
-    }
-    if (!address.isEmpty()) {
-      options.put(EngineCopy.ADDRESS, address);
-    }
   }
 }

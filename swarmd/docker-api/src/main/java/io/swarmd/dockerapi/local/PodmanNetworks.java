@@ -1,17 +1,12 @@
 package io.swarmd.dockerapi.local;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarmd.dockerapi.http.Failure;
-import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Connects manually started Podman containers to cluster networks. Podman cannot have a copy of such a network, but it can start
@@ -20,7 +15,6 @@ import java.util.regex.Pattern;
 final class PodmanNetworks {
 
   private static final int NOT_POSSIBLE = 501;
-  private static final Pattern NAME = Pattern.compile("[?&]name=([^&]+)");
   private static final JsonMapper JSON = new JsonMapper();
 
   private final LocalEngine engine;
@@ -60,15 +54,10 @@ final class PodmanNetworks {
       throw new Failure(NOT_POSSIBLE, "Podman cannot have a container in network " + network + " of the swarm and "
           + (hasPorts ? "publish its ports: leave out --publish" : "in another one: name one network") + ", or create a service");
     }
-    Matcher named = NAME.matcher(target);
-    List<String> names = new ArrayList<>();
-    if (named.find()) {
-      names.add(URLDecoder.decode(named.group(1), StandardCharsets.UTF_8));
-    }
-    JsonNode place = request.path("NetworkingConfig").path("EndpointsConfig").path(network);
-    place.path("Aliases").forEach(alias -> names.add(alias.asText()));
-    String address = place.path("IPAMConfig").path("IPv4Address").asText();
-    return entry.enter(network, names, address.isEmpty() ? List.of() : List.of(address), request)
+    ObjectNode endpoint = request.path("NetworkingConfig").path("EndpointsConfig").path(network) instanceof ObjectNode given
+        ? given.deepCopy() : JSON.createObjectNode();
+    EndpointFields.Attachment wanted = EndpointFields.translate(endpoint, NetworkedContainers.nameIn(target), List.of());
+    return entry.enter(network, wanted.names(), wanted.addresses(), request)
         ? new NetworkedContainers.Prepared(target, JSON.writeValueAsBytes(request))
         : new NetworkedContainers.Prepared(target, body); // Podman says that there is no such network
   }

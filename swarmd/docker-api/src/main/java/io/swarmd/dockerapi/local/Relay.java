@@ -2,13 +2,13 @@ package io.swarmd.dockerapi.local;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.swarmd.api.v1.User;
+import io.swarmd.dockerapi.compat.OlderClient;
 import io.swarmd.dockerapi.http.Answer;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.GoneClient;
 import io.swarmd.dockerapi.http.Limits;
 import io.swarmd.dockerapi.http.RequestUser;
 import io.swarmd.dockerapi.http.Target;
-import io.swarmd.dockerapi.compat.OlderClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
@@ -111,7 +111,10 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
       return;
     }
     response.getHeaders().put(HttpHeader.CONNECTION, "close");
-    if (asked.answer().isPresent() && HttpStatus.isSuccess(exchange.status())) {
+    if (asked.answer().isPresent() && exchange.status() == HttpStatus.NO_CONTENT_204) {
+      var _ = asked.answer().get().apply(JSON.missingNode());
+      copy(exchange, response);
+    } else if (asked.answer().isPresent() && HttpStatus.isSuccess(exchange.status())) {
       byte[] answer = JSON.writeValueAsBytes(asked.answer().get().apply(JSON.readTree(exchange.body())));
       response.getHeaders().put(HttpHeader.CONTENT_LENGTH, answer.length);
       write(response, true, ByteBuffer.wrap(answer));

@@ -15,7 +15,6 @@ import java.util.stream.Collectors;
 /** Replaces copied networks by the cluster's networks in the containers that an Engine lists, and hides secrets in them. */
 final class ShownContainers {
 
-  private static final String OWN_OPTION = "swarmd.";
   private static final String ID = "NetworkID";
   private static final String OPTIONS = "DriverOpts";
 
@@ -55,15 +54,9 @@ final class ShownContainers {
       String id = place.path(OPTIONS).path(EngineCopy.NETWORK).asText(clusterIds.getOrDefault(place.path(ID).asText(), ""));
       if (!id.isEmpty() && place instanceof ObjectNode shown) {
         shown.put(ID, id);
-        if (!place.path("IPAddress").asText().isEmpty()) {
-          shown.putObject("IPAMConfig").put("IPv4Address", place.path("IPAddress").asText());
-        }
-        if (place.path(OPTIONS) instanceof ObjectNode options) {
-          options.properties().removeIf(option -> option.getKey().startsWith(OWN_OPTION));
-          if (options.isEmpty()) {
-            shown.putNull(OPTIONS);
-          }
-        }
+        EndpointFields.show(shown);
+      } else if (EndpointFields.isTranslated(place) && place instanceof ObjectNode shown) {
+        EndpointFields.show(shown);
       }
     }
   }
