@@ -66,14 +66,15 @@ public final class EngineApi implements AutoCloseable {
       LocalEngine engine) throws IOException {
     NodeLife node = new NodeGate(life);
     Managers own = ManagerGate.managers(node);
-    Managers managers = own.forUsers();
+    Managers awaited = ManagerGate.awaitingStart(node);
+    Managers managers = awaited.forUsers();
     EventLog events = EventLog.start(own);
     KnownPolicy policy = KnownPolicy.start(node, Path.of(program.stateDirectory()));
     try {
       Map<String, String> headers = SystemRoutes.headers(program);
       OwnAudit audit = new OwnAudit(node);
       Logins logins = new Logins(own, audit);
-      AccessCheck check = new AccessCheck(policy, audit, logins, new CallGateway(own)::handle,
+      AccessCheck check = new AccessCheck(policy, audit, logins, new CallGateway(awaited)::handle,
           List.of(new TaskProxy(engine, managers)::handle, new Passage(engine, node)::handle),
           new TaskProxy(LocalEngine.hidden(), managers)::handle,
           new FrontHandler(forOthers(program, node, managers, events, engine, policy), headers, Limits.USUAL),

@@ -2,6 +2,7 @@ package io.swarmd.dockerapi.swarm;
 
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Failure;
+import java.util.concurrent.locks.LockSupport;
 
 /** Gives access to the managers, or explains why this node has none. */
 public final class ManagerGate {
@@ -14,6 +15,16 @@ public final class ManagerGate {
       NodeLife.Standing standing = node.standing();
       NodeGate.require(standing, NodeAnswers::toManagers);
       return standing.managers().orElseThrow();
+    });
+  }
+
+  /** The same for calls of clients, which wait for a limited time while the manager starts. */
+  public static Managers awaitingStart(NodeLife node) {
+    StartingManager start = new StartingManager(node::isManagerStarting, System::nanoTime, LockSupport::parkNanos);
+    Managers managers = managers(node);
+    return new Managers(() -> {
+      start.await();
+      return managers.channel().get();
     });
   }
 

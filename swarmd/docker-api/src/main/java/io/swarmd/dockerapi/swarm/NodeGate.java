@@ -44,6 +44,11 @@ public final class NodeGate implements NodeLife {
   }
 
   @Override
+  public boolean isManagerStarting() {
+    return node.isManagerStarting();
+  }
+
+  @Override
   public synchronized String found(Founding founding) {
     require(answers -> answers.toInit(founding.forceNewCluster()));
     return node.found(founding);

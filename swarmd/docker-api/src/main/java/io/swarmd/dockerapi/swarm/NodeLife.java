@@ -73,6 +73,11 @@ public interface NodeLife {
 
   Standing standing();
 
+  /** Whether this is a manager that was just started or promoted, and cannot serve calls yet. */
+  default boolean isManagerStarting() {
+    return false;
+  }
+
   /** Creates a cluster, and returns the id of this node. */
   String found(Founding founding);
 
