@@ -4,11 +4,19 @@ import static io.swarmd.testtools.Waits.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
 import io.swarmd.dockerapi.swarm.NodeLife.State;
+import io.swarmd.swarmd.flags.DataPath;
+import io.swarmd.swarmd.swarmmode.SwarmMode;
 import io.swarmd.testtools.Needs;
+import io.swarmd.testtools.Ports;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,6 +57,42 @@ class DockerNodeStartsAgainTest {
     Files.delete(inTheWay);
     awaitState(manager, State.ACTIVE);
     manager.output("node", "ls");
+  }
+
+  @Test
+  void aCommandWaitsForAManagerThatStarts() throws IOException {
+    manager.stop();
+    manager.start();
+    assertThat(manager.output("node", "ls")).contains("alpha");
+  }
+
+  /** The leave interrupts the agent's start, whose failure must not start the node again with its join token. */
+  @Test
+  void aNodeThatLeavesWhileItsEngineIsSilentStaysOutside() throws IOException {
+    Path directory = base.resolve("beta");
+    CountDownLatch asked = new CountDownLatch(2);
+    HttpServer engine = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    engine.createContext("/", exchange -> {
+      String path = exchange.getRequestURI().getPath();
+      if (path.endsWith("/info")) {
+        asked.countDown(); // first for the Engine's own swarm, then by the agent
+      }
+      if (path.endsWith("/_ping") || asked.getCount() > 0) {
+        exchange.sendResponseHeaders(200, -1);
+        exchange.close();
+      }
+    });
+    engine.start();
+    try (SwarmMode worker = SwarmMode.start(List.of("--state-dir", directory.toString(), "--data-path-addr", DataPath.OFF,
+        "--listen-control-api", base.resolve("beta.sock").toString(), "--listen-remote-api", "127.0.0.1:" + Ports.free(),
+        "--engine-addr", "tcp://127.0.0.1:" + engine.getAddress().getPort(), "--join-addr", manager.address(),
+        "--join-token", manager.output("swarm", "join-token", "-q", "worker")), directory)) {
+      await().atMost(PATIENCE).until(() -> asked.getCount() == 0 && !worker.standing().nodeId().isEmpty());
+      worker.leave(false);
+      assertThat(worker.standing().state()).isEqualTo(State.INACTIVE);
+    } finally {
+      engine.stop(0);
+    }
   }
 
   /** The command is refused, and must not stop the running manager. */

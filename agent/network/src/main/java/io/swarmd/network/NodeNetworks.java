@@ -253,6 +253,15 @@ public final class NodeNetworks implements TaskNetworks {
   }
 
   @Override
+  public boolean renameInterface(ContainerEndpoint endpoint, Path namespace, String name) {
+    return onLoop(() -> {
+      try (NetworkNamespace container = kernel.open(namespace)) {
+        return InterfaceRename.apply(container, endpoint, name);
+      }
+    });
+  }
+
+  @Override
   public void disconnect(String endpointId) {
     onLoop(() -> {
       String link = KernelNames.link(endpointId);

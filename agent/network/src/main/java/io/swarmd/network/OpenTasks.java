@@ -3,6 +3,7 @@ package io.swarmd.network;
 import io.swarmd.agent.exec.MachineDescription;
 import io.swarmd.agent.network.ContainerNetwork;
 import io.swarmd.agent.network.ProcessNetwork;
+import io.swarmd.api.Network;
 import io.swarmd.api.NetworkAttachment;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
@@ -18,6 +19,7 @@ import io.swarmd.network.overlay.Leg;
 import io.swarmd.network.overlay.LocalOverlay;
 import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.vip.VirtualIps;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -131,10 +133,16 @@ final class OpenTasks {
   /** Gives a process an interface in one network, unless it has it. */
   void join(String taskId, NetworkNamespace namespace, NetworkAttachment attachment, String link) {
     LocalOverlay overlay = overlays.getOrCreate(attachment.getNetwork());
-    List<KernelObject> wanted = new ArrayList<>(new Leg(attachment.getAddressesList()).at(link, overlay.mtu()));
-    NetworkTraits.otherSubnets(attachment.getNetwork(), attachment.getAddressesList())
+    overlay.join(port(taskId), namespace, link,
+        interfaceSettings(attachment.getNetwork(), attachment.getAddressesList(), link, overlay.mtu()));
+  }
+
+  /** An interface in a network, with its addresses and routes. */
+  static List<KernelObject> interfaceSettings(Network network, List<String> addresses, String link, int mtu) {
+    List<KernelObject> wanted = new ArrayList<>(new Leg(addresses).at(link, mtu));
+    NetworkTraits.otherSubnets(network, addresses)
         .forEach(subnet -> wanted.add(new Route(Route.MAIN, subnet, Optional.empty(), link)));
-    overlay.join(port(taskId), namespace, link, wanted);
+    return wanted;
   }
 
   /** See {@link NodeNetworks#connectDoor}. */
@@ -217,10 +225,18 @@ final class OpenTasks {
    * namespace.
    */
   void release(String taskId) {
+    Optional<Path> disconnected = get(taskId).filter(this::isLastAttachment).map(task -> task.namespace().path());
     end(taskId);
+    disconnected.ifPresent(namespace -> ContainerRules.remove(kernel, namespace));
     BestEffort.of("close the ports of task " + taskId, () -> helpers.ports().close(taskId));
     BestEffort.of("take the way out from task " + taskId, () -> helpers.outside().detach(taskId));
     KernelNames.delete(kernel, names.task(taskId));
+  }
+
+  /** Whether it is the only cluster network of a manually started container, which may keep running without it. */
+  private boolean isLastAttachment(OpenTask released) {
+    return released.task().getSpec().hasAttachment() && released.process().isEmpty() && released.task().getNetworksCount() == 1
+        && open.values().stream().filter(task -> task.namespace().path().equals(released.namespace().path())).count() == 1;
   }
 
   private void end(String taskId) {

@@ -9,6 +9,7 @@ import io.swarmd.api.v1.NetworkProbe;
 import io.swarmd.api.v1.NetworkProbeResult;
 import io.swarmd.api.v1.NetworksMessage;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -49,6 +50,11 @@ public interface TaskNetworks extends AutoCloseable {
    * @return the name of the interface
    */
   String connect(ContainerEndpoint endpoint);
+
+  /** Renames the interface of an endpoint inside its container; blocks. Returns false if it is not in that namespace. */
+  default boolean renameInterface(ContainerEndpoint endpoint, Path namespace, String name) {
+    return false;
+  }
 
   /** Removes the interface of an endpoint, if it exists; blocks. */
   void disconnect(String endpointId);

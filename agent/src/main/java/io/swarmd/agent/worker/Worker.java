@@ -271,7 +271,9 @@ public final class Worker {
   public CompletableFuture<Void> stopTasks() {
     leaving = true;
     List<CompletableFuture<Void>> endings = new ArrayList<>(removals);
-    runners.values().forEach(runner -> endings.add(runner.stopWithNode()));
+    // Manually started containers keep running, so they keep their addresses.
+    runners.values().stream().filter(runner -> !runner.task().getSpec().hasAttachment())
+        .forEach(runner -> endings.add(runner.stopWithNode()));
     return CompletableFuture.allOf(endings.toArray(CompletableFuture[]::new))
         .thenRunAsync(this::writeAndReport, loop);
   }

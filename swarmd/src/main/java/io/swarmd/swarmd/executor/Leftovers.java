@@ -45,6 +45,13 @@ public final class Leftovers {
     return removed;
   }
 
+  /** Removes all that a node which does not run has on this machine, including its state. */
+  public static void eraseNode(StateDirectory directory) {
+    new PluginMarker(directory.path()).cleanEngine(false);
+    remove(directory);
+    directory.erase();
+  }
+
   private static void removeProcesses(Path records, String what, List<String> removed) {
     if (ProcessExecutor.hasTasks(records)) {
       try {

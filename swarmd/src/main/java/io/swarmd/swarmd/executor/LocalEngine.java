@@ -34,8 +34,12 @@ public record LocalEngine(Supplier<String> place, Optional<DockerSocket> socket)
 
   /** @param stateDirectory the node's; parts of images are kept below it for a while */
   DockerExecutor open(Path stateDirectory, String nodeId, Optional<TaskNetworks> networks) {
-    return DockerExecutor.open(
+    DockerExecutor executor = DockerExecutor.open(
         address(), nodeId, networks, socket, Optional.of(stateDirectory.resolve("worker").resolve("images")))
         .movingVolumes(stateDirectory.resolve("worker").resolve("volume-copies"));
+    if (executor.hasNetworkPlugin()) {
+      new PluginMarker(stateDirectory).write(address());
+    }
+    return executor;
   }
 }

@@ -122,6 +122,11 @@ public final class Networks {
     return new NoNetworks(reason);
   }
 
+  /** Whether this process manages the networks of its machine. */
+  public boolean areCarried() {
+    return carried.isPresent();
+  }
+
   /** Removes everything created for a node that leaves its cluster. */
   public void erase() {
     try {

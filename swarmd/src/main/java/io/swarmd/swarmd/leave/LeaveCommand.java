@@ -80,8 +80,7 @@ public final class LeaveCommand {
             : "no swarmd runs on " + stateDirectory + ": start it, so that it can inform the managers, or use `--force` to only "
                 + "erase its state");
       }
-      Leftovers.remove(directory);
-      directory.erase();
+      Leftovers.eraseNode(directory);
     }
     warnings.println("Warning: the managers were not informed, and this node stays listed: have one of them remove it, see "
         + "'swarmctl node ls', for a manager 'swarmctl node demote', then 'swarmctl node rm'");

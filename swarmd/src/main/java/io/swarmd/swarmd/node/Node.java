@@ -10,6 +10,7 @@ import io.swarmd.agent.database.RocksLibrary;
 import io.swarmd.agent.database.RocksTaskDatabase;
 import io.swarmd.agent.dispatch.ManagerConnections;
 import io.swarmd.agent.docker.DeferredExecutor;
+import io.swarmd.agent.docker.plugin.StandbyDriver;
 import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.api.NodeSpec;
 import io.swarmd.api.NodeTLSInfo;
@@ -39,6 +40,7 @@ import io.swarmd.swarmd.executor.ExecutorChoice;
 import io.swarmd.swarmd.executor.LocalEngine;
 import io.swarmd.swarmd.executor.NetworkAdmission;
 import io.swarmd.swarmd.executor.Networks;
+import io.swarmd.swarmd.executor.PluginMarker;
 import io.swarmd.swarmd.failure.CleanupStack;
 import io.swarmd.swarmd.failure.FailureMessage;
 import io.swarmd.swarmd.flags.InvalidOption;
@@ -96,12 +98,15 @@ public final class Node implements AutoCloseable {
   private final NodeSocket socket;
   private final boolean liveRestore;
   private boolean stopped;
+  private boolean leaving;
 
   private Node(Options options, StateDirectory directory, CleanupStack made) throws IOException {
     this.directory = directory;
     this.cleanup = made;
     made.keep(loop);
     liveRestore = options.liveRestore;
+    // A starting Engine answers the questions below only after its calls to the network plugin have returned.
+    Optional<StandbyDriver> standby = new PluginMarker(directory.path()).standBy().map(made::keep);
     ExecutorChoice settled = ExecutorChoice.parse(options.executor).settled(options);
     Recovery recovery = new Recovery(options, directory);
     recovery.settleAddress();
@@ -144,6 +149,7 @@ public final class Node implements AutoCloseable {
     CompletableFuture<Void> managing = manager.begin(!known || data.holdsMember() || managers.all().isEmpty());
     networks = new Networks(environment, options.dataPath(), options.tunnel, managers, Optional.of(identity));
     NodeFeatures features = new NodeFeatures(ManagerConnections.of(manager::channel, managers, identity));
+    standby.ifPresent(StandbyDriver::close);
     executor = made.keep(options.ownExecutor.isPresent() ? options.ownExecutor.get()
         : choice.open(directory.path(), engine, identity.current().nodeId(), networks, features));
     storage = made.keep(CsiPlugins.find(environment, options, choice));
@@ -160,7 +166,7 @@ public final class Node implements AutoCloseable {
       identity.onChange(renewed -> agent.describeAgain());
       networks.whenDescriptionChanges(agent::describeAgain);
       leaveCoordinator = new LeaveCoordinator(
-          new NodeLeave(identity, manager, agent, this::beginStop, this::erase, this::ended),
+          new NodeLeave(identity, manager, agent, this::beginLeave, this::erase, this::ended),
           new LeaveNotifier(managers, address -> NodeChannels.toManager(identity, address).build()));
       socket = NodeSocket.open(directory.path(), identity, leaveCoordinator);
     } catch (RuntimeException | Error failed) {
@@ -232,9 +238,25 @@ public final class Node implements AutoCloseable {
     agent.ready().thenRun(() -> log.info("node is ready"));
   }
 
-  /** Ends the node because an essential part has failed. */
-  private void failed(String why) {
-    end.complete(Optional.of(why));
+  /** Ends the node because an essential part has failed. Parts that a leave interrupts do not count. */
+  private synchronized void failed(String why) {
+    if (!leaving) {
+      end.complete(Optional.of(why));
+    }
+  }
+
+  private synchronized boolean beginLeave() {
+    leaving = !hasEnded() && beginStop();
+    return leaving;
+  }
+
+  /** Whether it has begun to leave its swarm, so that it must not be started again. */
+  public synchronized boolean isLeaving() {
+    return leaving;
+  }
+
+  public boolean hasEnded() {
+    return end.isDone();
   }
 
   public String id() {
@@ -342,6 +364,7 @@ public final class Node implements AutoCloseable {
   private void erase() {
     // Tasks that did not end in time keep the agent open. Its database would stay locked for the next swarm of this process.
     agent.detach().exceptionally(_ -> null).completeOnTimeout(null, STOP_TASKS_SECONDS, TimeUnit.SECONDS).join();
+    new PluginMarker(directory.path()).cleanEngine(networks.areCarried());
     networks.erase();
     cleanup.all();
     directory.erase();

@@ -19,6 +19,10 @@ sealed interface LocalNodeState {
   /** @param address the advertised address; empty when none is set */
   Standing standing(String address);
 
+  default boolean isManagerStarting() {
+    return false;
+  }
+
   private static Standing withoutNode(State state, String address, boolean isManager, String error) {
     return new Standing(state, "", address, isManager, Optional.empty(), error, List.of());
   }
@@ -42,6 +46,11 @@ sealed interface LocalNodeState {
     public Standing standing(String address) {
       return withoutNode(trouble.isEmpty() ? State.PENDING : State.ERROR, address, files.isManager(), trouble);
     }
+
+    @Override
+    public boolean isManagerStarting() {
+      return trouble.isEmpty() && files.isManager();
+    }
   }
 
   /**
@@ -61,6 +70,12 @@ sealed interface LocalNodeState {
           isKnown ? address : KnownAddress.of(node.id(), node.knownManagers()), node.isManager(), node.ownManager(),
           node.problem(),
           node.knownManagers().stream().map(manager -> new Peer(manager.nodeId(), manager.address())).toList());
+    }
+
+    /** A manager that loses its leader later is not starting. */
+    @Override
+    public boolean isManagerStarting() {
+      return node.isManager() && !node.isLeaving() && (node.ready().isDone() ? node.ownManager().isEmpty() : !node.isInTouch());
     }
 
     /** Waits until the managers have admitted the node and its own manager answers. */

@@ -12,6 +12,7 @@ import io.swarmd.identity.file.StoredNode;
 import io.swarmd.identity.lock.LockedException;
 import io.swarmd.identity.lock.UnlockKey;
 import io.swarmd.loop.FailureCause;
+import io.swarmd.swarmd.executor.Leftovers;
 import io.swarmd.swarmd.failure.FailureMessage;
 import io.swarmd.swarmd.flags.InvalidOption;
 import io.swarmd.swarmd.flags.Options;
@@ -107,6 +108,11 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
     return state.standing(addresses.own());
   }
 
+  @Override
+  public boolean isManagerStarting() {
+    return state.isManagerStarting();
+  }
+
   /** One try to start the node, with these additional flags. */
   private final class Attempt implements NodeStart.Attempt<Running> {
 
@@ -189,7 +195,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
 
   /** Waits for the end of a node. If it ended by itself, starts it again, because the cause may be gone by then. */
   private void follow(Running running) {
-    Optional<String> failure = running.node().awaitEnd();
+    Optional<String> failure = running.node().awaitEnd().filter(_ -> !running.node().isLeaving());
     running.node().close();
     if (state == running) {
       failure.ifPresentOrElse(why -> {
@@ -252,19 +258,35 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
 
   @Override
   public void leave(boolean force) {
+    LocalNodeState before = state;
+    if (before instanceof Running running) {
+      leave(running, force);
+      return;
+    }
     giveUpStart();
-    if (state instanceof Running(Node node, List<String> flags, CompletableFuture<Void> gone)) {
-      LeaveCoordinator departure = node.leaveCoordinator();
-      try {
-        departure.leave(force || !node.isManager(), progress -> { });
-      } catch (LeaveCoordinator.Refused refused) {
+    if (state == before) {
+      deleteMemberData();
+    } else {
+      leave(force); // the start got further before it could be cancelled
+    }
+  }
+
+  private void leave(Running running, boolean force) {
+    Node node = running.node();
+    boolean mayLeave = force || !node.isManager();
+    try {
+      node.leaveCoordinator().leave(mayLeave, progress -> { });
+    } catch (LeaveCoordinator.Refused refused) {
+      if (!mayLeave || !node.hasEnded()) {
         throw new Failure(503, refused.getMessage());
       }
-      departure.end(Optional.empty());
-      gone.join();
-    } else {
-      deleteMemberData();
+      // The node has just failed, so its next start must be cancelled.
+      running.gone().join();
+      leave(force);
+      return;
     }
+    node.leaveCoordinator().end(Optional.empty());
+    running.gone().join();
   }
 
   private void giveUpStart() {
@@ -276,7 +298,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
   /** The managers cannot be informed: reaching them needs the keys that are locked here. */
   private void deleteMemberData() {
     try (StateDirectory files = StateDirectory.open(directory)) {
-      files.erase();
+      Leftovers.eraseNode(files);
     }
     state = new Inactive();
   }

@@ -10,6 +10,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Which folder may use which (docs/internals/architecture.md). Dependencies point down, and none runs between the parts. */
@@ -79,6 +81,16 @@ class LayeringTest {
       noClasses().that().resideOutsideOfPackages("io.swarmd.agent.docker..", "io.swarmd.embed..", "io.swarmd.junit..")
           .should().dependOnClassesThat().resideInAPackage("com.github.dockerjava..")
           .because("all others speak to Engines and clients by HTTP; users of an embedded swarm are given a client");
+
+  @ArchTest static final ArchRule aPluginCallNeverCallsTheEngine =
+      noClasses().that().haveNameMatching("io.swarmd.agent.docker.plugin.(NetworkDriver|StandbyDriver|PluginSocket)")
+          .should().transitivelyDependOnClassesThat().resideInAPackage("io.swarmd.agent.docker.engine")
+          .because("a starting Engine serves no API until its plugin calls have returned");
+
+  @ArchTest static final ArchRule timersOfThePluginAvoidTheCommonPool =
+      noClasses().that().resideInAPackage("io.swarmd.agent.docker.plugin")
+          .should().callMethod(CompletableFuture.class, "delayedExecutor", long.class, TimeUnit.class)
+          .because("its only thread on a small machine may be waiting for the Engine");
 
   @ArchTest static final ArchRule nothingKnowsWhatIsMadeForOtherPrograms =
       noClasses().that().resideOutsideOfPackages(PromisedApiTest.PROGRAMS)

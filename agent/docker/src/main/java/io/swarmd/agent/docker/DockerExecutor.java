@@ -90,6 +90,7 @@ public final class DockerExecutor implements TaskExecutor {
         EngineInfo.isPodman(engine), socket,
         files.filter(folder -> engine.isOnThisMachine()).flatMap(this::openImages), new VolumeMoves(engine), known);
     plugin.ifPresent(serving -> serving.listen(events::wakeUp));
+    plugin.ifPresent(serving -> events.onLost(serving::engineIsGone));
     networkEvents = plugin.map(serving -> new NetworkEvents(
         engine, threads, container -> serving.moved(container).ifPresent(events::wakeUp)));
     events.listen();
@@ -260,6 +261,11 @@ public final class DockerExecutor implements TaskExecutor {
     return context.moves().offered();
   }
 
+  /** Whether this executor serves the Engine's network plugin. */
+  public boolean hasNetworkPlugin() {
+    return context.plugin().isPresent();
+  }
+
   void setAttachments(Attachments attachments) {
     this.attachments = attachments;
     context.plugin().ifPresent(plugin -> plugin.setAttachments(attachments));
@@ -318,7 +324,7 @@ public final class DockerExecutor implements TaskExecutor {
 
   private void engineIsBack() {
     threads.execute(this::sweep);
-    context.plugin().ifPresent(plugin -> threads.execute(plugin::startFailed));
+    context.plugin().ifPresent(NetworkPlugin::engineIsBack);
   }
 
   /**

@@ -4,6 +4,7 @@ import com.github.dockerjava.api.command.CreateNetworkCmd;
 import com.github.dockerjava.api.model.Network;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineRefusal;
+import io.swarmd.agent.docker.plugin.NetworkCopies;
 import io.swarmd.agent.docker.request.NetworkRequest;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.api.IPAMConfig;
@@ -180,7 +181,8 @@ final class LocalNetworks {
         });
         if (!users.containsKey(network.name()) && !network.predefined() && !network.isOverlay()) {
           if (network.isCarried()) {
-            CompletableFuture.delayedExecutor(LINGER.toSeconds(), TimeUnit.SECONDS).execute(this::sweepIfPossible);
+            CompletableFuture.delayedExecutor(LINGER.toSeconds(), TimeUnit.SECONDS, Thread::startVirtualThread)
+                .execute(this::sweepIfPossible);
           } else {
             remove(network);
           }
@@ -201,23 +203,17 @@ final class LocalNetworks {
 
   /** Removes all unused copies of cluster networks. */
   void sweep() {
+    NetworkCopies copies = new NetworkCopies(engine);
+    // Before the lock: a starting Engine answers only after the tasks with its containers' addresses have called use().
+    List<Network> all = copies.list();
     lock.lock();
     try {
-      engine.ask(client -> client.listNetworksCmd().withFilter("driver", List.of(EngineCopy.DRIVER)).exec()).stream()
-          .filter(network -> !users.containsKey(network.getName()) && !hasContainers(network.getId()))
+      // Stopped containers count, because they could not start again without this very network.
+      all.stream().filter(network -> !users.containsKey(network.getName()) && copies.containersIn(network).isEmpty())
           .forEach(network -> remove(network.getId()));
     } finally {
       lock.unlock();
     }
-  }
-
-  /**
-   * Whether any container uses the network. Stopped containers count, because they could not start again without this very
-   * network.
-   */
-  private boolean hasContainers(String networkId) {
-    return !engine.ask(
-        client -> client.listContainersCmd().withShowAll(true).withNetworkFilter(List.of(networkId)).exec()).isEmpty();
   }
 
   private void remove(NetworkRequest network) {

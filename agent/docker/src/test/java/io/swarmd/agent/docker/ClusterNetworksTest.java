@@ -127,7 +127,7 @@ class ClusterNetworksTest extends NetworkedEngine {
     engine.docker("network", "create", "-d", "swarmd", "--ipam-driver", "null", "-o", "swarmd.network=id-back", "back")
         .orFail();
     assertThat(engine.docker("run", "--rm", "--network", "back", EngineImage.NAME, "date").text()).contains("Could not "
-        + "attach to network back: rpc error: code = PermissionDenied desc = network back not manually attachable");
+        + "attach to network id-back: rpc error: code = PermissionDenied desc = network id-back not manually attachable");
     await().atMost(TIMEOUT).until(() -> !networks.hasLinks());
   }
 
@@ -153,8 +153,14 @@ class ClusterNetworksTest extends NetworkedEngine {
     assertThat(served(inside)).isEqualTo(first);
     assertThat(node.status(inside).getContainer()).isEqualTo(before.getContainer());
 
+    managers.attach("", "id-front", List.of(), List.of()).join();
+    await().atMost(TIMEOUT).until(() -> engineNetworks().contains("front"));
+    engine.docker("run", "-d", "--name", "always", "--restart", "always", "--stop-timeout", "0", "--network", "front",
+        EngineImage.NAME, "sleep", "600").orFail();
     engine.stop();
     engine.start();
+    await().atMost(TIMEOUT).until(() -> engine.in("always", "true").succeeded());
+    engine.docker("rm", "-f", "always").orFail();
     assertThat(node.await(ends, TaskState.FAILED).getErr()).startsWith("task: non-zero exit (");
     await().atMost(TIMEOUT).until(() -> !networks.hasLinks());
     Task.Builder next = shell("sleep 600", QUICK_END).addNetworks(overlay("back", "10.9.0.9/24"));

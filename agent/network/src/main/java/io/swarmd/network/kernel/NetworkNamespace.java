@@ -73,7 +73,7 @@ public interface NetworkNamespace extends AutoCloseable {
    */
   void addVeth(String name, NetworkNamespace other, String otherName, int mtu);
 
-  /** Renames an interface that is not up yet. */
+  /** Takes an interface down and renames it. */
   void rename(String link, String newName);
 
   /**

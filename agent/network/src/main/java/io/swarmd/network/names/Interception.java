@@ -23,7 +23,7 @@ final class Interception {
   static final InetSocketAddress ENGINE = new InetSocketAddress(ADDRESS, 53);
   static final String ENGINE_CLIENT = "127.0.0.12";
 
-  private static final String TABLE = "swarmd_dns";
+  static final String TABLE = "swarmd_dns";
 
   /** The first port to try. The kernel never uses these ports for outgoing connections, and few programs listen on them. */
   private static final int FIRST_PORT = 61_053;

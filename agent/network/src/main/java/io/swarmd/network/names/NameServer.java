@@ -15,6 +15,7 @@ import io.swarmd.network.names.outside.ResolvConf;
 import io.swarmd.network.names.outside.Upstream;
 import io.swarmd.network.names.rule.Directory;
 import io.swarmd.network.names.rule.QueryContext;
+import io.swarmd.network.rules.RuleTable;
 import io.swarmd.network.state.ClusterNetworks;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -184,6 +185,11 @@ public final class NameServer implements NameService {
       receiver.close(attached.listening().channels());
       return null;
     });
+  }
+
+  /** Leaves the queries in a namespace to the container runtime again. */
+  public static void removeRules(NetworkNamespace namespace) {
+    namespace.filter(RuleTable.deleting("ip", Interception.TABLE));
   }
 
   @Override

@@ -39,9 +39,12 @@ public record RuleTable(String family, String name, Map<String, Dispatch> dispat
 
   /** Returns the commands that replace the table, if it exists, in one transaction. */
   public String replacing() {
-    StringBuilder text = new StringBuilder();
-    text.append("table ").append(at()).append('\n').append("delete table ").append(at()).append('\n');
-    return text.append(new RuleChange(new RuleTable(family, name, Map.of(), Map.of()), this).text()).toString();
+    return deleting(family, name) + new RuleChange(new RuleTable(family, name, Map.of(), Map.of()), this).text();
+  }
+
+  /** Returns the commands that delete a table, if it exists. */
+  public static String deleting(String family, String name) {
+    return "table " + family + " " + name + "\ndelete table " + family + " " + name + "\n";
   }
 
   /** Returns the commands that turn an earlier state of this table into this one, or an empty string when nothing changed. */

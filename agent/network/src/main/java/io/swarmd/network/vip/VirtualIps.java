@@ -1,6 +1,7 @@
 package io.swarmd.network.vip;
 
 import io.swarmd.network.kernel.NetworkNamespace;
+import io.swarmd.network.rules.RuleTable;
 import io.swarmd.network.state.ClusterNetworks;
 import java.util.HashMap;
 import java.util.List;
@@ -45,6 +46,11 @@ public final class VirtualIps {
   /** Removes all tasks of a namespace that is about to be closed. */
   public void remove(NetworkNamespace namespace) {
     byNetworks.values().removeIf(rules -> !rules.remove(namespace));
+  }
+
+  /** Deletes the rules in a namespace that no task has any more. */
+  public static void removeRules(NetworkNamespace namespace) {
+    namespace.filter(RuleTable.deleting("ip", VipRules.TABLE) + RuleTable.deleting("ip6", VipRules.TABLE));
   }
 
   /** Writes the changes since the previous state. */

@@ -37,6 +37,7 @@ public final class ContainerEvents implements AutoCloseable {
   private final Runnable opened;
   private final Map<String, Set<Watch>> watches = new ConcurrentHashMap<>();
   private volatile Stream current = new Stream();
+  private volatile Runnable lost = () -> { };
   private volatile boolean connected;
   private volatile boolean closed;
   /**
@@ -56,6 +57,11 @@ public final class ContainerEvents implements AutoCloseable {
     this.taskLabel = taskLabel;
     this.threads = threads;
     this.opened = opened;
+  }
+
+  /** Sets what to call each time an open stream has ended. */
+  public void onLost(Runnable action) {
+    lost = action;
   }
 
   /** Reads events until closed. */
@@ -80,6 +86,7 @@ public final class ContainerEvents implements AutoCloseable {
       }
       String end = stream.untilItEnds();
       if (stream.wasOpen && !closed) {
+        lost.run();
         pause = FIRST_PAUSE;
         log.warn("{}: its tasks keep their states until it is back", end);
       }

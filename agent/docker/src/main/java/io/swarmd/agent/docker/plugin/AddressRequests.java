@@ -1,15 +1,14 @@
 package io.swarmd.agent.docker.plugin;
 
-import com.github.dockerjava.api.model.Network;
 import io.grpc.Status;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.agent.network.Attachments;
-import io.swarmd.model.network.EngineCopy;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -24,6 +23,8 @@ final class AddressRequests {
   static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration LOG_DELAY = Duration.ofSeconds(10);
   private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Status ENGINE_STARTS = Status.UNAVAILABLE.withDescription(
+      "the Engine is still starting; swarmd starts containers with a restart policy afterwards");
 
   private volatile Attachments attachments;
 
@@ -43,18 +44,22 @@ final class AddressRequests {
   /**
    * Waits for an answer. The request is repeated while no manager can be reached.
    *
-   * @param network the Engine's copy of the network, whose options hold the id that the managers know
    * @param awaited what is being waited for, to complete the message "waits for ..."
+   * @param exhausted see {@link StartupBudget#exhausted}
    * @throws IllegalStateException with the managers' reason if they refuse, in Docker's form
    */
-  static <T> T await(Network network, String awaited, Supplier<CompletableFuture<T>> question) {
+  static <T> T await(ClusterNetwork network, String awaited, CompletableFuture<Void> exhausted,
+      Supplier<CompletableFuture<T>> question) {
     CompletableFuture<T> result = new CompletableFuture<T>().orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS);
-    CompletableFuture.delayedExecutor(LOG_DELAY.toSeconds(), TimeUnit.SECONDS).execute(() -> {
+    after(LOG_DELAY).execute(() -> {
       if (!result.isDone()) {
-        log.info("a container for network {} waits for {}", network.getName(), awaited);
+        log.info("a container for network {} waits for {}", network.name(), awaited);
       }
     });
-    ask(question, result);
+    var _ = exhausted.thenRun(() -> result.completeExceptionally(ENGINE_STARTS.asRuntimeException()));
+    if (!result.isDone()) {
+      ask(question, result);
+    }
     try {
       return result.join();
     } catch (CompletionException failure) {
@@ -62,8 +67,8 @@ final class AddressRequests {
       String reason = refusal.getDescription() == null
           ? "it waited for " + awaited + " for " + LIMIT.toSeconds() + " s"
           : "rpc error: code = " + name(refusal.getCode()) + " desc = "
-              + refusal.getDescription().replace(network.getOptions().get(EngineCopy.NETWORK), network.getName());
-      throw new IllegalStateException("Could not attach to network " + network.getName() + ": " + reason, failure);
+              + refusal.getDescription().replace(network.id(), network.name());
+      throw new IllegalStateException("Could not attach to network " + network.name() + ": " + reason, failure);
     }
   }
 
@@ -74,9 +79,13 @@ final class AddressRequests {
       } else if (!isTemporary(failure)) {
         result.completeExceptionally(failure);
       } else if (!result.isDone()) {
-        CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS).execute(() -> ask(question, result));
+        after(PAUSE).execute(() -> ask(question, result));
       }
     });
+  }
+
+  private static Executor after(Duration delay) {
+    return CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread);
   }
 
   private static boolean isTemporary(Throwable failure) {

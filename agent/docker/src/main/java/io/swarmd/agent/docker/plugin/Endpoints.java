@@ -14,11 +14,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,12 +39,14 @@ final class Endpoints {
   private final TaskContainers containers;
   private final Map<String, Task> tasks = new ConcurrentHashMap<>();
   private final Map<String, ContainerEndpoint> endpoints = new ConcurrentHashMap<>();
+  private final InterfaceNames interfaceNames;
   private volatile Consumer<String> listener = taskId -> {};
 
   Endpoints(TaskNetworks networks, NamespaceOpener namespaceOpener, TaskContainers containers, Executor threads) {
     this.containers = containers;
     this.networks = networks;
     this.namespaceOpener = namespaceOpener;
+    this.interfaceNames = new InterfaceNames(networks);
     this.shared = new SharedNamespaces(networks, threads);
     this.serialExecutor = new KeyedSerialExecutor(threads);
   }
@@ -50,6 +54,18 @@ final class Endpoints {
   /** @param taskLeft receives the id of the task whenever its container has left a network */
   void listen(Consumer<String> taskLeft) {
     listener = taskLeft;
+  }
+
+  /** Has the controller of a task check whether its container still uses it. */
+  void checkAgain(String taskId) {
+    listener.accept(taskId);
+  }
+
+  /** The name of a network that a task needs; its id if none does. */
+  String networkName(String networkId) {
+    return tasks.values().stream().flatMap(task -> task.getNetworksList().stream()).map(NetworkAttachment::getNetwork)
+        .filter(network -> network.getId().equals(networkId)).map(network -> network.getSpec().getAnnotations().getName())
+        .findFirst().orElse(networkId);
   }
 
   /** Adds a task whose container may be created. */
@@ -71,12 +87,16 @@ final class Endpoints {
   private void removeLeftovers(String taskId) {
     for (ContainerEndpoint endpoint : endpoints.values()) {
       if (endpoint.taskId().equals(taskId)) {
-        var _ = remove(endpoint.id()).exceptionally(failure -> {
-          log.warn("endpoint {} may be left: {}", endpoint.id(), failure.getMessage());
-          return null;
-        });
+        removeInBackground(endpoint.id());
       }
     }
+  }
+
+  void removeInBackground(String id) {
+    var _ = remove(id).exceptionally(failure -> {
+      log.warn("endpoint {} may be left: {}", id, failure.getMessage());
+      return null;
+    });
   }
 
   /**
@@ -114,8 +134,21 @@ final class Endpoints {
             + "use docker service update --network-add");
       }
       String link = networks.connect(endpoint);
+      interfaceNames.joined(id, sandboxKey);
       setUp(task(endpoint.taskId()), sandboxKey).join();
       return link;
+    });
+  }
+
+  void requestInterfaceName(ContainerEndpoint endpoint, String name) {
+    interfaceNames.request(endpoint, name);
+  }
+
+  /** Gives the interface its requested name, if the Engine has moved it into the container. */
+  CompletableFuture<Void> renameInterface(String id) {
+    return serialExecutor.run(id, () -> {
+      interfaceNames.apply(id);
+      return null;
     });
   }
 
@@ -134,14 +167,25 @@ final class Endpoints {
   CompletableFuture<Void> remove(String id) {
     return serialExecutor.run(id, () -> {
       ContainerEndpoint endpoint = endpoints.remove(id);
+      interfaceNames.forget(id);
       if (endpoint != null) {
         namespaceOpener.forget(endpoint.taskId());
         shared.leave(endpoint.taskId());
-        listener.accept(endpoint.taskId());
+        checkAgain(endpoint.taskId());
       }
       networks.disconnect(id);
       return null;
     });
+  }
+
+  /** The ids of the endpoints that do not belong to the task of a service. */
+  Set<String> manualIds() {
+    return endpoints.values().stream().filter(this::isManual).map(ContainerEndpoint::id).collect(Collectors.toSet());
+  }
+
+  private boolean isManual(ContainerEndpoint endpoint) {
+    Task task = tasks.get(endpoint.taskId());
+    return task == null || task.getSpec().hasAttachment();
   }
 
   boolean has(String id) {
@@ -192,13 +236,13 @@ final class Endpoints {
       Map<String, Task> served = tasks.get(sandboxKey);
       String first = served.keySet().iterator().next();
       served.remove(taskId);
+      runInOrder(sandboxKey, () -> {
+        networks.release(first);
+        return null;
+      });
       if (served.isEmpty()) {
         tasks.remove(sandboxKey);
       } else {
-        runInOrder(sandboxKey, () -> {
-          networks.release(first);
-          return null;
-        });
         setUpAgain(sandboxKey, EngineNamespaces.places(sandboxKey));
       }
     }

@@ -1,8 +1,7 @@
 package io.swarmd.agent.docker.plugin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.github.dockerjava.api.model.Network;
-import io.swarmd.agent.docker.engine.Engine;
+import io.grpc.Status;
 import io.swarmd.agent.network.Attachments;
 import io.swarmd.agent.network.ContainerEndpoint;
 import io.swarmd.api.Task;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -20,19 +20,29 @@ import java.util.stream.Stream;
  */
 final class ManualContainers {
 
-  private final Engine engine;
+  private final StartupBudget budget;
   private final Endpoints endpoints;
   private final AddressRequests managers = new AddressRequests();
   /** The expected tasks, by endpoint. */
   private final Map<String, CompletableFuture<Task>> awaited = new ConcurrentHashMap<>();
+  /** By the Engine's id, which is all that it sends with an endpoint. */
+  private final Map<String, ClusterNetwork> networks = new ConcurrentHashMap<>();
 
-  ManualContainers(Engine engine, Endpoints endpoints) {
-    this.engine = engine;
+  ManualContainers(Endpoints endpoints, StartupBudget budget) {
+    this.budget = budget;
     this.endpoints = endpoints;
   }
 
   void setAttachments(Attachments attachments) {
     managers.use(attachments);
+  }
+
+  void addNetwork(String engineNetworkId, ClusterNetwork network) {
+    networks.put(engineNetworkId, network);
+  }
+
+  void removeNetwork(String engineNetworkId) {
+    networks.remove(engineNetworkId);
   }
 
   /**
@@ -41,22 +51,34 @@ final class ManualContainers {
    * @param options the driver options given with the container
    */
   ContainerEndpoint attach(String endpointId, String engineNetworkId, JsonNode options) {
-    Network network = inspect(engineNetworkId);
-    String clusterId = network.getOptions().get(EngineCopy.NETWORK);
+    CompletableFuture<Void> exhausted = budget.exhausted();
+    ClusterNetwork network = awaitNetwork(engineNetworkId, exhausted);
     CompletableFuture<Task> arrival = new CompletableFuture<>();
     awaited.put(endpointId, arrival);
     try {
-      String taskId = AddressRequests.await(network, "a manager to answer", () -> managers.requireAttachments().attach(
-          endpointId, clusterId, words(options, EngineCopy.NAMES), words(options, EngineCopy.ADDRESS)));
-      AddressRequests.await(network, "its address from the managers", () -> arrival);
-      return endpoints.create(endpointId, taskId, clusterId);
+      String taskId = AddressRequests.await(network, "a manager to answer", exhausted, () -> managers.requireAttachments()
+          .attach(endpointId, network.id(), words(options, EngineCopy.NAMES), words(options, EngineCopy.ADDRESS)));
+      try {
+        AddressRequests.await(network, "its address from the managers", exhausted, () -> arrival);
+      } catch (IllegalStateException late) {
+        // Otherwise the request would stay with the managers, and compete with the next one for a fixed address.
+        var _ = managers.requireAttachments().detach(taskId);
+        throw late;
+      }
+      return endpoints.create(endpointId, taskId, network.id());
     } finally {
       awaited.remove(endpointId);
+      // An address that arrived just as the request gave up must be released.
+      var _ = arrival.thenAccept(task -> endpoints.checkAgain(task.getId()));
     }
   }
 
-  private Network inspect(String network) {
-    return engine.ask(client -> client.inspectNetworkCmd().withNetworkId(network).exec());
+  /** Networks that an earlier process created are added as soon as the Engine serves its API. */
+  private ClusterNetwork awaitNetwork(String engineId, CompletableFuture<Void> exhausted) {
+    ClusterNetwork shown = networks.getOrDefault(engineId, new ClusterNetwork(engineId, engineId));
+    return AddressRequests.await(shown, "the Engine's list of networks", exhausted,
+        () -> Optional.ofNullable(networks.get(engineId)).map(CompletableFuture::completedFuture)
+            .orElseGet(() -> CompletableFuture.failedFuture(Status.UNAVAILABLE.asRuntimeException())));
   }
 
   private static List<String> words(JsonNode options, String name) {
@@ -78,30 +100,15 @@ final class ManualContainers {
    *
    * @param isNew whether the task arrived while this process was running; for older tasks, only the Engine knows whether a
    *     container uses them
+   * @param adopt takes over the endpoint with this id from an earlier process; false if no container has it
    */
-  void releaseUnused(Task task, boolean isNew) {
+  void releaseUnused(Task task, boolean isNew, Predicate<String> adopt) {
     String endpointId = endpointId(task);
     if (isNew && endpointId.isEmpty()) {
       return;
     }
-    if (!awaited.containsKey(endpointId) && !endpoints.has(endpointId) && (isNew || !adopt(task, endpointId))) {
+    if (!awaited.containsKey(endpointId) && !endpoints.has(endpointId) && (isNew || !adopt.test(endpointId))) {
       managers.detach(task.getId());
     }
-  }
-
-  /** Adopts a container that an earlier process attached, if it still runs. */
-  private boolean adopt(Task task, String endpointId) {
-    for (Network network : engine.ask(
-        client -> client.listNetworksCmd().withFilter("driver", List.of(EngineCopy.DRIVER)).exec())) {
-      for (var place : inspect(network.getId()).getContainers().entrySet()) {
-        if (endpointId.equals(place.getValue().getEndpointId())) {
-          endpoints.create(endpointId, task.getId(), network.getOptions().get(EngineCopy.NETWORK));
-          endpoints.setUp(task, engine.ask(client -> client.inspectContainerCmd(place.getKey()).exec())
-              .getNetworkSettings().getSandboxKey()).join();
-          return true;
-        }
-      }
-    }
-    return false;
   }
 }

@@ -79,9 +79,11 @@ final class NamespaceOpener {
    */
   void complete(Task task, Supplier<ContainerNetwork> network) {
     if (stages.get(task.getId()) != Stage.COMPLETE) {
+      // This calls the Engine, so it must not hold up the queue that Join waits in.
+      ContainerNetwork found = network.get();
       serialExecutor.run(task.getId(), () -> {
         if (stages.get(task.getId()) != Stage.COMPLETE) {
-          networks.open(task, network.get());
+          networks.open(task, found);
           stages.put(task.getId(), Stage.COMPLETE);
         }
         return null;

@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Implements the Engine's network driver protocol. An Engine waits for an answer forever and blocks the container meanwhile, so
- * every call is answered in time, with an error if necessary.
+ * every call is answered in time, with an error if necessary. Nothing here may call the Engine: while it starts, it serves no API
+ * until its plugin calls have returned.
  */
 final class NetworkDriver {
 
@@ -48,26 +49,20 @@ final class NetworkDriver {
   Optional<JsonNode> answer(String method, JsonNode call) {
     try {
       return switch (method) {
-        case "Plugin.Activate" -> {
-          ObjectNode answer = NODES.objectNode();
-          answer.putArray("Implements").add("NetworkDriver");
-          yield Optional.of(answer);
-        }
-        case "NetworkDriver.GetCapabilities" ->
-            Optional.of(NODES.objectNode().put("Scope", "local").put("ConnectivityScope", "local"));
         case "NetworkDriver.CreateNetwork" -> Optional.of(createNetwork(call));
         case "NetworkDriver.CreateEndpoint" -> Optional.of(createEndpoint(call));
         case "NetworkDriver.Join" -> Optional.of(join(call));
         case "NetworkDriver.DeleteEndpoint" -> Optional.of(deleteEndpoint(call));
         case "NetworkDriver.EndpointOperInfo" -> {
-          ObjectNode answer = NODES.objectNode();
-          answer.putObject("Value");
-          yield Optional.of(answer);
+          // From version 28 on, this call comes after the interface was moved and before the first process runs.
+          inTime(endpoints.renameInterface(call.path("EndpointID").asText()));
+          yield StandbyDriver.answer(method);
         }
-        case "NetworkDriver.DeleteNetwork", "NetworkDriver.Leave", "NetworkDriver.DiscoverNew",
-            "NetworkDriver.DiscoverDelete", "NetworkDriver.ProgramExternalConnectivity",
-            "NetworkDriver.RevokeExternalConnectivity" -> Optional.of(NODES.objectNode());
-        default -> Optional.empty();
+        case "NetworkDriver.DeleteNetwork" -> {
+          manualContainers.removeNetwork(call.path("NetworkID").asText());
+          yield Optional.of(NODES.objectNode());
+        }
+        default -> StandbyDriver.answer(method);
       };
     } catch (RuntimeException refusal) {
       log.info("{} is refused: {}", method, refusal.getMessage());
@@ -75,22 +70,26 @@ final class NetworkDriver {
     }
   }
 
-  private static ObjectNode createNetwork(JsonNode call) {
-    if (call.path("Options").path(OPTIONS).path(EngineCopy.NETWORK).asText().isEmpty()) {
+  private ObjectNode createNetwork(JsonNode call) {
+    String id = call.path("Options").path(OPTIONS).path(EngineCopy.NETWORK).asText();
+    if (id.isEmpty()) {
       throw new IllegalArgumentException("the driver " + EngineCopy.DRIVER + " brings containers onto networks of the "
           + "cluster and makes none itself: create one with the driver overlay on a manager");
     }
+    manualContainers.addNetwork(call.path("NetworkID").asText(), new ClusterNetwork(id, endpoints.networkName(id)));
     return NODES.objectNode();
   }
 
   private ObjectNode createEndpoint(JsonNode call) {
     JsonNode options = call.path("Options");
     String id = call.path("EndpointID").asText();
+    Optional<String> interfaceName = InterfaceNames.parse(options);
     ContainerEndpoint endpoint = options.has(EngineCopy.TASK)
         ? endpoints.create(id, options.path(EngineCopy.TASK).asText(), options.path(EngineCopy.NETWORK).asText())
         : inTime(CompletableFuture.supplyAsync(() -> manualContainers.attach(id, call.path("NetworkID").asText(), options),
             threads),
             limit.plus(AddressRequests.LIMIT.multipliedBy(2)));
+    interfaceName.ifPresent(name -> endpoints.requestInterfaceName(endpoint, name));
     ObjectNode answer = NODES.objectNode();
     answer.set("Interface", InterfaceAnswer.of(endpoint.addresses()));
     return answer;

@@ -5,6 +5,7 @@ import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.Network;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineRefusal;
+import io.swarmd.agent.docker.request.TaskLabels;
 import io.swarmd.agent.network.Attachments;
 import io.swarmd.agent.network.ContainerNetwork;
 import io.swarmd.agent.network.TaskNetworks;
@@ -16,11 +17,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +42,9 @@ public final class NetworkPlugin implements AutoCloseable {
   public static final Path FOLDER = Path.of("/run/docker/plugins");
 
   private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
+  private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(3);
+  /** How an Engine's key begins for an endpoint without a container. */
+  private static final String NO_CONTAINER = "ep-";
 
   private final TaskNetworks networks;
   private final PluginSocket socket;
@@ -44,18 +52,21 @@ public final class NetworkPlugin implements AutoCloseable {
   private final NamespaceOpener namespaceOpener;
   private final ManualContainers manualContainers;
   private final FailedContainers failedContainers;
-  private final TaskContainers containers;
+  private final TaskContainers containers = new TaskContainers();
+  private final Executor threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final StartupBudget budget =
+      new StartupBudget(CompletableFuture.delayedExecutor(STARTUP_TIMEOUT.toSeconds(), TimeUnit.SECONDS, threads));
+  private final Engine engine;
 
-  private NetworkPlugin(TaskNetworks networks, PluginSocket socket, Endpoints endpoints, NamespaceOpener namespaceOpener,
-      ManualContainers manualContainers,
-      FailedContainers stranded, TaskContainers containers) {
+  private NetworkPlugin(Path folder, TaskNetworks networks, Engine engine) throws IOException {
     this.networks = networks;
-    this.containers = containers;
-    this.socket = socket;
-    this.endpoints = endpoints;
-    this.namespaceOpener = namespaceOpener;
-    this.manualContainers = manualContainers;
-    this.failedContainers = stranded;
+    this.engine = engine;
+    this.namespaceOpener = new NamespaceOpener(networks, threads);
+    this.endpoints = new Endpoints(networks, namespaceOpener, containers, threads);
+    this.manualContainers = new ManualContainers(endpoints, budget);
+    this.failedContainers = new FailedContainers(engine);
+    NetworkDriver driver = new NetworkDriver(endpoints, manualContainers, threads, CALL_LIMIT);
+    this.socket = PluginSocket.open(PluginSocket.in(folder), driver::answer);
   }
 
   /**
@@ -65,15 +76,8 @@ public final class NetworkPlugin implements AutoCloseable {
    * @throws IllegalStateException if the socket cannot be opened, with the reason
    */
   public static NetworkPlugin open(Path folder, TaskNetworks networks, Engine engine) {
-    Executor threads = Executors.newVirtualThreadPerTaskExecutor();
-    NamespaceOpener namespaceOpener = new NamespaceOpener(networks, threads);
-    TaskContainers containers = new TaskContainers();
-    Endpoints endpoints = new Endpoints(networks, namespaceOpener, containers, threads);
-    ManualContainers manualContainers = new ManualContainers(engine, endpoints);
-    NetworkDriver driver = new NetworkDriver(endpoints, manualContainers, threads, CALL_LIMIT);
     try {
-      return new NetworkPlugin(networks, PluginSocket.open(folder.resolve(EngineCopy.DRIVER + ".sock"), driver::answer),
-          endpoints, namespaceOpener, manualContainers, new FailedContainers(engine), containers);
+      return new NetworkPlugin(folder, networks, engine);
     } catch (IOException failure) {
       throw new IllegalStateException("the Engine cannot be given the cluster's networks: " + failure.getMessage(), failure);
     }
@@ -111,12 +115,58 @@ public final class NetworkPlugin implements AutoCloseable {
    * @param isNew whether the task arrived while this process was running
    */
   public void releaseUnused(Task task, boolean isNew) {
-    manualContainers.releaseUnused(task, isNew);
+    manualContainers.releaseUnused(task, isNew, endpointId -> adopt(task, endpointId));
   }
 
-  /** Starts containers that the Engine could not start while this plugin was not running; blocks. */
-  public void startFailed() {
-    failedContainers.start();
+  /** Adopts a container that an earlier process attached, if it still runs. */
+  private boolean adopt(Task task, String endpointId) {
+    for (Network listed : new NetworkCopies(engine).list()) {
+      for (var place : endpointsIn(listed).entrySet()) {
+        if (endpointId.equals(place.getValue().getEndpointId()) && !place.getKey().startsWith(NO_CONTAINER)) {
+          endpoints.create(endpointId, task.getId(), listed.getOptions().get(EngineCopy.NETWORK));
+          endpoints.setUp(task, engine.ask(client -> client.inspectContainerCmd(place.getKey()).exec())
+              .getNetworkSettings().getSandboxKey()).join();
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Called whenever the Engine begins to serve its API. Reads its networks, and starts the containers that it could not. */
+  public void engineIsBack() {
+    Set<String> earlier = endpoints.manualIds();
+    budget.setEngineServes(true);
+    threads.execute(() -> {
+      try {
+        List<Network> copies = new NetworkCopies(engine).list();
+        copies.forEach(copy -> manualContainers.addNetwork(
+            copy.getId(), new ClusterNetwork(copy.getOptions().get(EngineCopy.NETWORK), copy.getName())));
+        removeVanished(earlier, copies);
+        failedContainers.start();
+      } catch (RuntimeException away) {
+        log.debug("networks and containers are read again once the Engine is back", away);
+      }
+    });
+  }
+
+  /** An Engine that was killed drops its endpoints without a call, which would leave their addresses taken. */
+  private void removeVanished(Set<String> endpointIds, List<Network> copies) {
+    if (!endpointIds.isEmpty()) {
+      Set<String> existing = copies.stream().flatMap(copy -> endpointsIn(copy).values().stream())
+          .map(Network.ContainerNetworkConfig::getEndpointId).collect(Collectors.toSet());
+      endpointIds.stream().filter(id -> !existing.contains(id)).forEach(endpoints::removeInBackground);
+    }
+  }
+
+  /** By container id. The list of networks does not have them. */
+  private Map<String, Network.ContainerNetworkConfig> endpointsIn(Network listed) {
+    return GatewayBridge.find(engine, listed.getId()).map(Network::getContainers).orElse(Map.of());
+  }
+
+  /** Called when the Engine has stopped serving its API. */
+  public void engineIsGone() {
+    budget.setEngineServes(false);
   }
 
   /** Forgets a task whose container was removed. */
@@ -150,59 +200,52 @@ public final class NetworkPlugin implements AutoCloseable {
 
   /**
    * Starts containers in cluster networks that have a restart policy but that the Engine could not start when it started itself,
-   * because this plugin was not running yet. The Engine tries only once.
+   * because this plugin was not ready. The Engine tries only once.
    */
   private static final class FailedContainers {
 
     private static final Duration PAUSE = Duration.ofSeconds(5);
+    private static final int MAX_PARALLEL_STARTS = 8;
     /** The managers may be out of reach for a while. What they refuse for minutes is given up. */
     private static final int ATTEMPTS = 60;
 
     private final Engine engine;
-    private final AtomicBoolean underWay = new AtomicBoolean();
 
     FailedContainers(Engine engine) {
       this.engine = engine;
     }
 
     /** Starts the containers; blocks until all run or were given up. */
-    void start() {
-      if (underWay.compareAndSet(false, true)) {
-        try {
-          for (int attempt = 1; attempt <= ATTEMPTS && !startAll(attempt == ATTEMPTS); attempt++) {
-            LockSupport.parkNanos(PAUSE.toNanos());
-          }
-        } catch (RuntimeException away) {
-          log.debug("containers that are to run always are looked for once the Engine is back", away);
-        } finally {
-          underWay.set(false);
-        }
+    synchronized void start() {
+      for (int attempt = 1; attempt <= ATTEMPTS && !startAll(attempt == ATTEMPTS); attempt++) {
+        LockSupport.parkNanos(PAUSE.toNanos());
       }
     }
 
     /** Returns whether all of them were started. */
     private boolean startAll(boolean last) {
-      boolean all = true;
-      for (String container : find()) {
-        try {
-          engine.ask(client -> client.startContainerCmd(container).exec());
-          log.info("started container {}, which the Engine could not start itself", container);
-        } catch (RuntimeException refusal) {
-          all = false;
-          if (last) {
-            log.warn("container {} cannot be restarted as its restart policy asks: {}", container, refusal.getMessage());
-          }
+      return !find().stream().gather(Gatherers.mapConcurrent(MAX_PARALLEL_STARTS, container -> startOne(container, last)))
+          .toList().contains(false);
+    }
+
+    private boolean startOne(String container, boolean last) {
+      try {
+        engine.ask(client -> client.startContainerCmd(container).exec());
+        log.info("started container {}, which the Engine could not start itself", container);
+        return true;
+      } catch (RuntimeException refusal) {
+        if (last) {
+          log.warn("container {} cannot be restarted as its restart policy asks: {}", container, refusal.getMessage());
         }
+        return false;
       }
-      return all;
     }
 
     private List<String> find() {
-      List<String> networks = engine.ask(
-          client -> client.listNetworksCmd().withFilter("driver", List.of(EngineCopy.DRIVER)).exec()).stream()
-          .map(Network::getId).toList();
-      return networks.isEmpty() ? List.of() : engine.ask(client -> client.listContainersCmd().withShowAll(true)
-          .withStatusFilter(List.of("exited")).withNetworkFilter(networks).exec()).stream().map(Container::getId)
+      NetworkCopies copies = new NetworkCopies(engine);
+      return copies.list().stream().flatMap(copy -> copies.containersIn(copy).stream())
+          .filter(container -> "exited".equals(container.getState()) && !container.getLabels().containsKey(TaskLabels.TASK_ID))
+          .map(Container::getId).distinct()
           .filter(id -> hasFailed(engine.ask(client -> client.inspectContainerCmd(id).exec()))).toList();
     }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.swarmd.agent.system.Sockets;
 import io.swarmd.images.HttpMessages;
+import io.swarmd.model.network.EngineCopy;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -35,25 +36,34 @@ final class PluginSocket implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   private final Path path;
+  private final Optional<Path> standby;
   private final ServerSocketChannel listener;
   private final BiFunction<String, JsonNode, Optional<JsonNode>> calls;
   private final Set<SocketChannel> connections = ConcurrentHashMap.newKeySet();
 
-  private PluginSocket(Path path, ServerSocketChannel listener, BiFunction<String, JsonNode, Optional<JsonNode>> calls) {
+  private PluginSocket(Path path, Optional<Path> standby, ServerSocketChannel listener,
+      BiFunction<String, JsonNode, Optional<JsonNode>> calls) {
     this.path = path;
+    this.standby = standby;
     this.listener = listener;
     this.calls = calls;
   }
 
+  /** The socket's path in an Engine's plugin directory. */
+  static Path in(Path directory) {
+    return directory.resolve(EngineCopy.DRIVER + ".sock");
+  }
+
   /**
-   * Opens the socket.
+   * Opens the socket. A symbolic link at the path leads to the packages' standby driver, and is replaced until {@link #close}.
    *
    * @param calls answers a method with its arguments, each call on its own thread; empty for an unknown method
    * @throws IOException if the socket cannot be opened, with the reason
    */
   static PluginSocket open(Path path, BiFunction<String, JsonNode, Optional<JsonNode>> calls) throws IOException {
     Files.createDirectories(path.getParent());
-    if (Sockets.isServed(path)) {
+    Optional<Path> standby = Files.isSymbolicLink(path) ? Optional.of(Files.readSymbolicLink(path)) : Optional.empty();
+    if (standby.isEmpty() && Sockets.isServed(path)) {
       throw new IOException("another program serves " + path);
     }
     Files.deleteIfExists(path);
@@ -64,7 +74,7 @@ final class PluginSocket implements AutoCloseable {
       listener.close();
       throw new IOException("the socket " + path + " cannot be made: " + failure.getMessage(), failure);
     }
-    PluginSocket socket = new PluginSocket(path, listener, calls);
+    PluginSocket socket = new PluginSocket(path, standby, listener, calls);
     Thread.ofVirtual().name("plugin").start(socket::accept);
     return socket;
   }
@@ -125,9 +135,15 @@ final class PluginSocket implements AutoCloseable {
   /** Closes all connections; running calls are not answered. */
   @Override
   public void close() {
+    if (!listener.isOpen()) {
+      return; // the path may belong to a successor
+    }
     try {
       listener.close();
       Files.deleteIfExists(path);
+      if (standby.isPresent()) {
+        Files.createSymbolicLink(path, standby.get());
+      }
     } catch (IOException failure) {
       log.debug("the socket {} is left behind", path, failure);
     }

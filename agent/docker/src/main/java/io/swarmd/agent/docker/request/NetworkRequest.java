@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -102,9 +103,10 @@ public record NetworkRequest(
    * resolve them to containers of this node only.
    */
   private NetworkRequest carriedFor(String taskId, Network network) {
+    Map<String, String> options = new TreeMap<>(endpointOptions);
+    options.putAll(Map.of(EngineCopy.NETWORK, id, EngineCopy.TASK, taskId));
     return new NetworkRequest(id, name, false, "", EngineCopy.DRIVER, EngineCopy.options(network), NO_NUMBERS,
-        internal, false, Optional.empty(), Optional.empty(), List.of(),
-        Map.of(EngineCopy.NETWORK, id, EngineCopy.TASK, taskId));
+        internal, false, Optional.empty(), Optional.empty(), List.of(), options);
   }
 
   /** The last address of a family. Entries that are not an address with prefix length are skipped. */

@@ -4,31 +4,23 @@ import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.github.dockerjava.api.model.Network;
-import com.github.dockerjava.core.DockerClientConfig;
 import io.grpc.Status;
 import io.swarmd.agent.exec.TemporaryFailure;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(TEST_SECONDS)
 class AddressRequestsTest {
 
-  private Network network;
-
-  @BeforeEach
-  void read() throws Exception {
-    network = DockerClientConfig.getDefaultObjectMapper()
-        .readValue("{\"Name\":\"back\",\"Options\":{\"swarmd.network\":\"id1\"}}", Network.class);
-  }
+  private final ClusterNetwork network = new ClusterNetwork("id1", "back");
+  private final CompletableFuture<Void> never = new CompletableFuture<>();
 
   private String answer(Status... refusals) {
     Iterator<Status> next = List.of(refusals).iterator();
-    return AddressRequests.await(network, "a manager to answer", () -> next.hasNext()
+    return AddressRequests.await(network, "a manager to answer", never, () -> next.hasNext()
         ? CompletableFuture.failedFuture(next.next().asRuntimeException()) : CompletableFuture.completedFuture("task"));
   }
 
@@ -37,7 +29,7 @@ class AddressRequestsTest {
     assertThat(answer(Status.UNAVAILABLE.withDescription("this node has no session with a manager, try again")))
         .isEqualTo("task");
     Iterator<Boolean> known = List.of(false, true).iterator();
-    assertThat(AddressRequests.await(network, "a manager to answer", () -> {
+    assertThat(AddressRequests.await(network, "a manager to answer", never, () -> {
       if (!known.next()) {
         throw new TemporaryFailure("this node has no connection to the managers yet");
       }

@@ -8,6 +8,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworksMessage;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +29,7 @@ public class FakeNetworks implements TaskNetworks {
 
   /** In the order of the calls. */
   final List<String> released = new CopyOnWriteArrayList<>();
+  final List<String> renamed = new CopyOnWriteArrayList<>();
   /** The last task that was set up, as it was then. */
   volatile Task last = Task.getDefaultInstance();
 
@@ -40,6 +42,12 @@ public class FakeNetworks implements TaskNetworks {
   public String connect(ContainerEndpoint endpoint) {
     connected.put(link(endpoint.id()), endpoint);
     return link(endpoint.id());
+  }
+
+  @Override
+  public boolean renameInterface(ContainerEndpoint endpoint, Path namespace, String name) {
+    renamed.add(name);
+    return true;
   }
 
   @Override

@@ -9,7 +9,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.swarmd.agent.docker.TestTasks;
-import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.network.ContainerEndpoint;
 import io.swarmd.agent.network.ContainerNetwork;
 import io.swarmd.api.Network;
@@ -18,12 +17,16 @@ import io.swarmd.api.Task;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(TEST_SECONDS)
 class NetworkDriverTest {
@@ -41,6 +44,8 @@ class NetworkDriverTest {
   private final TaskContainers containers = new TaskContainers();
   private Endpoints endpoints;
   private NamespaceOpener openings;
+  private final BlockingQueue<Runnable> timeouts = new LinkedBlockingQueue<>();
+  private final StartupBudget budget = new StartupBudget(timeouts::add);
 
   @BeforeEach
   void start() {
@@ -50,8 +55,7 @@ class NetworkDriverTest {
   private void start(Duration limit) {
     openings = new NamespaceOpener(networks, threads);
     endpoints = new Endpoints(networks, openings, containers, threads);
-    driver = new NetworkDriver(
-        endpoints, new ManualContainers(new Engine("unix:///no/such/socket"), endpoints), threads, limit);
+    driver = new NetworkDriver(endpoints, new ManualContainers(endpoints, budget), threads, limit);
     endpoints.add(task);
   }
 
@@ -103,6 +107,56 @@ class NetworkDriverTest {
 
     assertThat(join("e2", NAMESPACE).path("StaticRoutes").toString())
         .isEqualTo("[{\"Destination\":\"10.0.10.0/24\",\"RouteType\":1}]");
+  }
+
+  @Test
+  void aStartingEngineWaitsOnceForAllItsContainers() throws InterruptedException {
+    call("CreateNetwork", "{'NetworkID':'known','Options':{'com.docker.network.generic':{'swarmd.network':'n1'}}}");
+    CompletableFuture<JsonNode> first =
+        CompletableFuture.supplyAsync(() -> call("CreateEndpoint", "{'EndpointID':'e1','NetworkID':'known'}"), threads);
+    timeouts.take().run();
+
+    assertThat(List.of(first.join(), call("CreateEndpoint", "{'EndpointID':'e2','NetworkID':'known'}"),
+        call("CreateEndpoint", "{'EndpointID':'e3','NetworkID':'of-an-earlier-process'}")))
+        .allSatisfy(answer -> assertThat(answer.path("Err").asText()).contains("the Engine is still starting"));
+    assertThat(timeouts).isEmpty();
+  }
+
+  @Test
+  void theStartupTimeoutAppliesOnlyWhileTheEngineStarts() {
+    CompletableFuture<Void> early = budget.exhausted();
+    budget.setEngineServes(true);
+    timeouts.remove().run();
+    assertThat(List.of(early, budget.exhausted())).noneMatch(CompletableFuture::isDone);
+    assertThat(timeouts).isEmpty();
+
+    budget.setEngineServes(false);
+    CompletableFuture<Void> nextStart = budget.exhausted();
+    timeouts.remove().run();
+    assertThat(nextStart).isDone();
+  }
+
+  private JsonNode createWithInterface(String name) {
+    return call("CreateEndpoint", "{'EndpointID':'e1','Options':{'swarmd.task':'task1','swarmd.network':'n1',"
+        + "'com.docker.network.endpoint.ifname':'" + name + "'}}");
+  }
+
+  @Test
+  void anInterfaceIsRenamedOnceAfterItHasJoined() {
+    createWithInterface("front");
+    call("EndpointOperInfo", "{'EndpointID':'e1'}");
+    assertThat(networks.renamed).isEmpty();
+    join("e1", NAMESPACE);
+    call("EndpointOperInfo", "{'EndpointID':'e1'}");
+    call("EndpointOperInfo", "{'EndpointID':'e1'}");
+    assertThat(networks.renamed).containsExactly("front");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sixteen-letters-", "a b", "a/b", "a:1", "eth%d", ".."})
+  void anInvalidInterfaceNameIsRejected(String name) {
+    assertThat(createWithInterface(name).path("Err").asText()).startsWith("invalid com.docker.network.endpoint.ifname");
+    assertThat(endpoints.has("e1")).isFalse();
   }
 
   @Test

@@ -4,6 +4,9 @@ import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.swarmd.images.HttpMessages;
+import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.engine.Folder;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -86,6 +89,39 @@ class PluginSocketTest {
       other.shutdownOutput();
       assertThat(rest(other)).startsWith("HTTP/1.1 200 OK");
     }
+  }
+
+  @Test
+  void aLinkToTheStandbyIsReplacedUntilTheSocketCloses() throws IOException {
+    Path link = Files.createSymbolicLink(PluginSocket.in(path.getParent()), path);
+    try (var _ = PluginSocket.open(link, (_, _) -> Optional.of(TextNode.valueOf("daemon")))) {
+      assertThat(PluginCall.send(link, "Echo", "1").body().toStringUtf8()).contains("daemon");
+    }
+    assertThat(PluginCall.send(link, "Echo", "1").body().toStringUtf8()).isEqualTo("1");
+  }
+
+  @Test
+  void closingTwiceLeavesASuccessorAlone() throws IOException {
+    socket.close();
+    try (var _ = PluginSocket.open(path, (_, call) -> Optional.of(call))) {
+      socket.close();
+      assertThat(path).exists();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Activate", "GetCapabilities", "CreateNetwork", "CreateEndpoint", "Join", "EndpointOperInfo", "Leave",
+      "DeleteEndpoint", "DeleteNetwork", "DiscoverNew", "RevokeExternalConnectivity"})
+  void thePackagedStandbyAnswersLikeTheDaemons(String name) throws IOException {
+    String method = (name.equals("Activate") ? "Plugin." : "NetworkDriver.") + name;
+    Path request = Files.writeString(folder.path().resolve("request"), call(method, "{}"));
+    Path script = Checkout.file("swarmd/packaging/files/usr/share/swarmd/standby-plugin");
+    Process standby = new ProcessBuilder("bash", script.toString()).redirectInput(request.toFile()).start();
+    HttpMessages.Message response = HttpMessages.responses(standby.getInputStream()).next().orElseThrow();
+
+    assertThat(response.status()).isEqualTo(200);
+    assertThat(StandardCharsets.UTF_8.decode(response.body()).toString())
+        .isEqualTo(StandbyDriver.answer(method).orElseThrow().toString());
   }
 
   @Test

@@ -109,10 +109,14 @@ final class Links {
   }
 
   static Void rename(NetlinkSocket socket, String name, String newName) {
-    Message message = header(NEW, Message.ACKNOWLEDGE, new Lookup(socket).index(name), 0).attribute(IFLA_IFNAME, newName);
-    Exchange.Answer answer = socket.get(message, data -> { });
-    if (answer.errno() != 0) {
-      throw Errno.refusal("rename the interface " + name + " to " + newName, answer.errno(), answer.reason());
+    int index = new Lookup(socket).index(name);
+    // Before Linux 6.2, only an interface that is down can be renamed.
+    Message down = new Message(NEW, Message.ACKNOWLEDGE).bytes(Family.ANY, 0, 0, 0).integers(index, 0, UP);
+    for (Message message : List.of(down, header(NEW, Message.ACKNOWLEDGE, index, 0).attribute(IFLA_IFNAME, newName))) {
+      Exchange.Answer answer = socket.get(message, data -> { });
+      if (answer.errno() != 0) {
+        throw Errno.refusal("rename the interface " + name + " to " + newName, answer.errno(), answer.reason());
+      }
     }
     return null;
   }

@@ -1,0 +1,56 @@
+package io.swarmd.agent.docker.plugin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers an Engine while this node's networks are not available: containers can stop, and are refused at once when they start.
+ * Without an answer, the Engine retries each call for 15 s. The packages give the same answers by a script while no daemon runs.
+ */
+public final class StandbyDriver implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(StandbyDriver.class);
+
+  private final PluginSocket socket;
+
+  private StandbyDriver(PluginSocket socket) {
+    this.socket = socket;
+  }
+
+  /** Serves the plugin's socket in a directory; empty if that is impossible, for example because a daemon serves it. */
+  public static Optional<StandbyDriver> open(Path directory) {
+    try {
+      return Optional.of(new StandbyDriver(PluginSocket.open(PluginSocket.in(directory), (method, _) -> answer(method))));
+    } catch (IOException unavailable) {
+      log.debug("no standby network driver: {}", unavailable.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** Empty for an unknown method. */
+  static Optional<JsonNode> answer(String method) {
+    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+    return Optional.ofNullable(switch (method) {
+      case "Plugin.Activate" -> answer.<JsonNode>set("Implements", answer.arrayNode().add("NetworkDriver"));
+      case "NetworkDriver.GetCapabilities" -> answer.put("Scope", "local").put("ConnectivityScope", "local");
+      case "NetworkDriver.CreateNetwork", "NetworkDriver.CreateEndpoint", "NetworkDriver.Join" ->
+          answer.put("Err", "swarmd is not ready; it starts containers with a restart policy once it is");
+      case "NetworkDriver.EndpointOperInfo" -> answer.<JsonNode>set("Value", answer.objectNode());
+      case "NetworkDriver.Leave", "NetworkDriver.DeleteEndpoint", "NetworkDriver.DeleteNetwork", "NetworkDriver.DiscoverNew",
+          "NetworkDriver.DiscoverDelete", "NetworkDriver.ProgramExternalConnectivity",
+          "NetworkDriver.RevokeExternalConnectivity" -> answer;
+      default -> null;
+    });
+  }
+
+  @Override
+  public void close() {
+    socket.close();
+  }
+}
