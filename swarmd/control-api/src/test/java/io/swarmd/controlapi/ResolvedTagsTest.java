@@ -7,6 +7,7 @@ import io.swarmd.api.GetServiceRequest;
 import io.swarmd.api.ListServicesRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
+import io.swarmd.api.PortConfig.PublishMode;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
@@ -145,6 +146,22 @@ class ResolvedTagsTest {
     answered.complete(null);
     control.environment.runFor(Duration.ofSeconds(1));
     assertThat(List.of(first.state().name(), second.state().name())).containsExactlyInAnyOrder("SUCCESS", "FAILED");
+  }
+
+  @Test
+  void aPortTakenDuringTheLookupIsRejected() {
+    answered = new CompletableFuture<>();
+    UpdateServiceRequest.Builder request = request().setResolveImage(BoolValue.of(true));
+    request.getSpecBuilder().getEndpointBuilder().addPortsBuilder().setTargetPort(80).setPublishedPort(80)
+        .setPublishMode(PublishMode.HOST);
+    var update = control.begin(stub -> stub.updateService(request.build()));
+    control.environment.runDue();
+    ServiceSpec.Builder other = ControlFixture.spec("other");
+    other.getEndpointBuilder().addPortsBuilder().setTargetPort(80).setPublishedPort(80);
+    control.store.commit(Service.newBuilder().setId("other").setSpec(other).build());
+    answered.complete(null);
+    control.environment.runFor(Duration.ofSeconds(1));
+    assertThat(update.exceptionNow()).hasMessageContaining("port '80' is already in use");
   }
 
   private UpdateState updateToMissing(boolean isFinal, Consumer<ServiceSpec.Builder> settings) {

@@ -56,17 +56,26 @@ public final class ServiceUpdate {
       NetworkUse.checkNotIngress(snapshot, spec);
       Service seen = Services.find(snapshot, request.getServiceId());
       SpecRules.checkNewConstraints(spec, seen.getSpec());
-      if (spec.hasEndpoint() && !spec.getEndpoint().equals(seen.getSpec().getEndpoint())) {
-        PortUse.check(snapshot, spec, seen.getId());
-      }
+      checkChangedPorts(snapshot, spec, seen);
       boolean ingressThere = Ingress.find(snapshot).isPresent();
       PlacementAdvice.log(snapshot, spec);
       CompletableFuture<TagResolution.Decision> image =
           new TagResolution(images).ofUpdate(request, seen, asked(snapshot, seen, request), snapshot);
       boolean waited = !image.isDone();
-      return image.thenApply(decision ->
-          tx -> write(tx, waited ? afterWait(tx, request, seen) : request, decision, ingressThere));
+      return image.thenApply(decision -> tx -> {
+        if (!waited) {
+          return write(tx, request, decision, ingressThere);
+        }
+        checkChangedPorts(tx, spec, seen);
+        return write(tx, afterWait(tx, request, seen), decision, ingressThere);
+      });
     };
+  }
+
+  private static void checkChangedPorts(StoreView view, ServiceSpec spec, Service stored) {
+    if (spec.hasEndpoint() && !spec.getEndpoint().equals(stored.getSpec().getEndpoint())) {
+      PortUse.check(view, spec, stored.getId());
+    }
   }
 
   private static boolean goesBack(Service stored, UpdateServiceRequest request) {
