@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What this node knows about the members of an overlay network, for {@code docker network inspect} (engine sheet, 5.8).
+ * What this node knows about the members of an overlay network, for {@code docker network inspect}
+ * (docs/reference/engine/05-08-objects.md, 5.8).
  *
  * @param nodes by id; may include nodes of other networks
  * @param endpoints by task id
