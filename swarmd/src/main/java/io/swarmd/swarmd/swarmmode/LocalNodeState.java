@@ -75,7 +75,14 @@ sealed interface LocalNodeState {
     /** A manager that loses its leader later is not starting. */
     @Override
     public boolean isManagerStarting() {
-      return node.isManager() && !node.isLeaving() && (node.ready().isDone() ? node.ownManager().isEmpty() : !node.isInTouch());
+      if (!node.isManager() || node.isLeaving()) {
+        return false;
+      }
+      if (node.ready().isDone()) {
+        return node.ownManager().isEmpty();
+      }
+      // Its socket opens before the first election. A node with a problem, such as a missing Engine, may never become ready.
+      return node.problem().isEmpty() || !node.isInTouch();
     }
 
     /** Waits until the managers have admitted the node and its own manager answers. */
