@@ -57,6 +57,12 @@ public record CopiedNetworks(LocalEngine engine) {
     });
   }
 
+  /** Removes the copy of a network that the cluster no longer has. If the Engine refuses, the agent removes it later. */
+  public void remove(String clusterId) {
+    copies().orElse(List.of()).stream().filter(copy -> clusterId(copy).equals(clusterId))
+        .forEach(copy -> engine.ask("DELETE", "/networks/" + copy.path("Id").asText(), Optional.empty()));
+  }
+
   /** Returns the networks that this node knows without a manager. */
   public List<Network> known() {
     return copies().orElse(List.of()).stream().map(CopiedNetworks::network).toList();

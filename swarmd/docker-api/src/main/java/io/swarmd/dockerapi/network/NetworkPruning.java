@@ -12,6 +12,7 @@ import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.JsonStream;
 import io.swarmd.dockerapi.http.Reply;
+import io.swarmd.dockerapi.local.CopiedNetworks;
 import io.swarmd.dockerapi.local.LocalEngine;
 import io.swarmd.model.network.EngineCopy;
 import java.io.IOException;
@@ -40,7 +41,7 @@ import java.util.regex.Pattern;
 
 /**
  * Removes unused networks. The managers decide which of the cluster's networks are unused, and the Engine which of its own. The
- * Engine's copies of the cluster's networks are left alone, as they come and go with this node's tasks.
+ * Engine's copies of the cluster's networks are removed only with these networks.
  */
 final class NetworkPruning {
 
@@ -125,6 +126,7 @@ final class NetworkPruning {
     try {
       managers.control().removeNetwork(
           RemoveNetworkRequest.newBuilder().setNetworkId(network.path("Id").asText()).build());
+      new CopiedNetworks(engine).remove(network.path("Id").asText());
       return true;
     } catch (StatusRuntimeException refused) {
       return false;

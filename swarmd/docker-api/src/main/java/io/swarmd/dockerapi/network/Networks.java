@@ -237,6 +237,7 @@ public final class Networks {
       // Looked up first, so that a missing network is 404 on a worker too.
       String id = find(call, call.variable("id")).getId();
       managers.control().removeNetwork(RemoveNetworkRequest.newBuilder().setNetworkId(id).build());
+      copies.remove(id);
       return new Reply.Empty(204);
     });
   }

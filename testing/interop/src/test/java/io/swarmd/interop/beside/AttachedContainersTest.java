@@ -68,6 +68,13 @@ class AttachedContainersTest {
     docker("network disconnect front app");
     awaitAddress("app", "nearby", "172.");
     docker("network connect front app");
+
+    docker("network create -d overlay --attachable removed");
+    docker("network connect removed app");
+    docker("network disconnect removed app");
+    await("its address is released").atMost(Swarm.PATIENCE).until(() -> node.docker("network", "rm", "removed").succeeded());
+    assertThat(docker("network ls")).doesNotContain("removed");
+
     docker("network create -d overlay --attachable back");
     docker("network connect back app");
     docker("swarm leave --force");
