@@ -15,6 +15,7 @@ import io.swarmd.controlapi.node.Nodes;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.store.Index;
 import io.swarmd.store.Store;
 import io.swarmd.store.Table;
 import io.swarmd.store.group.ManagerGroup;
@@ -56,6 +57,9 @@ public final class FarewellService extends FarewellGrpc.FarewellImplBase {
       left.getStatusBuilder().setState(NodeStatus.State.DOWN).setMessage("node has left the swarm")
           .setDownSince(WireTime.timestamp(environment.now()));
       tx.update(Table.NODE, left.build());
+      // The node never returns to release these, so the names of its containers would keep their old addresses.
+      tx.find(Index.TASK_BY_NODE, nodeId).stream().filter(task -> task.getSpec().hasAttachment()).toList()
+          .forEach(task -> tx.delete(Table.TASK, task.getId()));
       return ReportOwnNodeDownResponse.getDefaultInstance();
     });
   }

@@ -86,6 +86,7 @@ final class ControlFixture implements AutoCloseable {
               (to, _, _) -> CompletableFuture.completedFuture(Optional.of("status 404").filter(_ -> to.getUrl().endsWith("404")))))
           .addService(new SwarmBackupsService(environment, store.store(), managers, Runnable::run))
           .addService(new VolumeBackupsService(environment, store.store(), managers, Runnable::run, Restic.Folders.NONE))
+          .addService(new FarewellService(environment, store.store(), managers, Runnable::run))
           .addService(new WatchService(environment, store.store()))
           .addService(streams.logs()).addService(streams.connections())
           .intercept(new AccessCheck(environment, store.store()))
