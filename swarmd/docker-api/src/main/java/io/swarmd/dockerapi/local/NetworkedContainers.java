@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -67,13 +68,31 @@ final class NetworkedContainers {
 
   /** Returns the Engine's name for a network of the cluster; empty for the Engine's own networks and unknown ones. */
   private Optional<String> copy(String reference) {
+    return copy(reference, _ -> { });
+  }
+
+  private Optional<String> copy(String reference, Consumer<JsonNode> ifCopied) {
     if (!isNetwork(reference)) {
       return Optional.empty();
     }
     Optional<JsonNode> known = engine.show("/networks/" + encoded(reference));
-    return known.isEmpty() ? cluster.apply(reference)
-        : known.filter(network -> network.path("Driver").asText().equals(EngineCopy.DRIVER))
-            .map(network -> network.path("Name").asText());
+    if (known.isEmpty()) {
+      return cluster.apply(reference);
+    }
+    Optional<JsonNode> copy = known.filter(network -> network.path("Driver").asText().equals(EngineCopy.DRIVER));
+    copy.ifPresent(ifCopied);
+    return copy.map(network -> network.path("Name").asText());
+  }
+
+  /** A network without running containers may have been removed and created again. The agent then replaces the copy. */
+  private void refreshIfUnused(JsonNode copy) {
+    if (copy.path("Containers").isEmpty()) {
+      try {
+        var _ = cluster.apply(copy.path("Name").asText());
+      } catch (Failure unconfirmed) {
+        // The container can still be created. Its start asks the managers again, and reports the error.
+      }
+    }
   }
 
   /**
@@ -103,11 +122,13 @@ final class NetworkedContainers {
         return create(request, nameIn(target))
             ? new Prepared(target, JSON.writeValueAsBytes(request)) : new Prepared(target, body);
       }
-      Optional<String> copy = copy(URLDecoder.decode(connect.group(2), StandardCharsets.UTF_8));
+      String network = references.iterator().next();
+      boolean connects = connect.group(4) == null;
+      Optional<String> copy = connects ? copy(network, this::refreshIfUnused) : copy(network);
       if (copy.isEmpty()) {
         return new Prepared(target, body);
       }
-      if (connect.group(4) == null) {
+      if (connects) {
         prepareConnect(copy.get(), request);
       }
       return new Prepared(connect.group(1) + encoded(copy.get()) + connect.group(3), JSON.writeValueAsBytes(request));
@@ -203,7 +224,7 @@ final class NetworkedContainers {
     String mode = request.path("HostConfig").path("NetworkMode").asText();
     boolean any = false;
     for (String reference : references(request)) {
-      Optional<String> copy = copy(reference);
+      Optional<String> copy = copy(reference, this::refreshIfUnused);
       if (copy.isPresent()) {
         any = true;
         ObjectNode places = request.withObject("/NetworkingConfig/EndpointsConfig");

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.local.FakeEngine.CannedResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,6 +67,20 @@ class NetworkedContainersTest {
       "nonsense"})
   void requestWithoutClusterNetworkIsUnchanged(String request) {
     assertThat(body("/containers/create", request)).isEqualTo(request);
+  }
+
+  @Test
+  void anUnusedCopyIsRefreshedBeforeAContainerJoinsIt() {
+    List<String> refreshed = new ArrayList<>();
+    containers = new NetworkedContainers(engine.asLocal(), reference -> {
+      refreshed.add(reference);
+      throw new Failure(503, "no manager answers");
+    });
+    body("/networks/front/disconnect", "{'Container':'c1'}");
+    assertThat(refreshed).isEmpty();
+    assertThat(body("/networks/front/connect", "{'Container':'c1'}")).contains("'swarmd.names':'first'");
+    assertThat(body("/containers/create?name=new", "{'HostConfig':{'NetworkMode':'front'}}")).contains("'swarmd.names':'new'");
+    assertThat(refreshed).containsExactly("front", "front");
   }
 
   @Test

@@ -112,8 +112,15 @@ class NetworksTest {
     node.used.add("id3");
     assertThat(node.ask("POST /networks/prune")).isEqualTo("200 {'NetworksDeleted':['ov','near']}");
     assertThat(node.cluster).extracting(Network::getId).containsExactly("id1", "id3");
-    assertThat(node.engine).extracting(network -> network.path("Id").asText()).containsExactly("e2");
+    assertThat(node.engine).as("the copy is removed with its network").isEmpty();
     assertThat(node.ask("POST /networks/prune")).isEqualTo("200 {'NetworksDeleted':null}");
+  }
+
+  @Test
+  void theCopyOfANetworkInUseIsNotPruned() throws IOException {
+    node.cluster.forEach(network -> node.used.add(network.getId()));
+    assertThat(node.ask("POST /networks/prune")).isEqualTo("200 {'NetworksDeleted':['near']}");
+    assertThat(node.engine).extracting(network -> network.path("Id").asText()).containsExactly("e2");
   }
 
   /** Clients can request this since 1.56. */
