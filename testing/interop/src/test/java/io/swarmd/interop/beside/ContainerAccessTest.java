@@ -133,8 +133,9 @@ class ContainerAccessTest {
   @Order(4)
   void itCanBeInspectedLikeAnyContainer() throws IOException {
     String id = machines.swarm().running("talking").getFirst().getStatus().getContainer().getContainerId();
+    // Each Engine has imported an image of its own, so the one that the manager resolved gets another tag there.
     assertThat(entry.docker("inspect", "--format", "{{.Id}} {{.Config.Image}}", id.substring(0, 12)).orFail())
-        .isEqualTo(id + " " + PythonImage.NAME);
+        .matches(id + " " + PythonImage.NAME + "(-sha256-[0-9a-f]{12})?");
     assertThat(entry.docker("logs", "--tail", "2", container).orFail()).matches("line \\d+\nline \\d+");
     assertThat(entry.docker("top", container).orFail()).contains("bash");
     assertThat(entry.docker("stats", "--no-stream", "--format", "{{.Name}}", container).orFail()).isEqualTo(container);
