@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
-import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -111,21 +110,6 @@ class ReferenceTest {
       if (file.toString().contains("/docs/") && !file.toString().contains("/scenarios/")) {
         assertThat(text).doesNotContainPattern("(?m)^\\d+\\. Given ");
       }
-    });
-  }
-
-  /** So that a citation leads to one file: dispatch/03-06-agent.md has the sections 3 to 6. */
-  @Test
-  void theNameOfAPageOfASheetHasItsSections() {
-    Pattern name = Pattern.compile("[a-z-]+/(\\d\\d)(?:-(\\d\\d))?-[a-z-]+\\.md");
-    assertThat(reference.sections().keySet()).filteredOn(page -> page.contains("/")).isNotEmpty().allSatisfy(page -> {
-      Matcher range = name.matcher(page);
-      assertThat(range.matches()).as(page).isTrue();
-      IntSummaryStatistics sections = TEXTS.get(ROOT.resolve("docs/reference/" + page)).lines()
-          .filter(line -> line.matches("## \\d+\\. .*"))
-          .mapToInt(line -> Integer.parseInt(line.substring("## ".length(), line.indexOf('.')))).summaryStatistics();
-      assertThat(List.of(sections.getMin(), sections.getMax())).as(page)
-          .containsExactly(Integer.valueOf(range.group(1)), Integer.valueOf(range.group(range.group(2) == null ? 1 : 2)));
     });
   }
 

@@ -69,7 +69,7 @@ public final class KnownLabels {
           "starts the service [after others](../services/services.md#start-order)")
           .members(CHECKED).since(THIRD, MANAGERS).validatedBy(spec -> StartOrder.validate(spec.getAnnotations())),
       service(PackedFiles.LABEL, "`/etc/nginx/conf.d`", "unpacks the configs and secrets with these targets; `swarmctl stack "
-          + "deploy` sets it for [mounted folders](compose-files/10-11-deploys.md#10-files-beside-the-compose-file)")
+          + "deploy` sets it for [mounted folders](compose-files/deploys.md#10-files-beside-the-compose-file)")
           .members(FREE).since(Release.FOURTH, NODES).replacesTasksUnless((_, _) -> false),
       service(SecretVariables.LABEL, "`DB_PASSWORD=db_password,KEY=api_key`",
           "gives it [secrets as environment variables](../services/secrets.md#as-environment-variables)")

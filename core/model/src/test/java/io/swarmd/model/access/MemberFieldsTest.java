@@ -27,7 +27,7 @@ class MemberFieldsTest {
     MemberFields.SPECS.forEach((path, type) -> collect(path, type, fields));
 
     assertThat(MemberFields.ROWS.stream().flatMap(row -> row.fields().stream().map(field -> row.path() + "." + field)))
-        .as("class a new field in MemberFields and in docs/reference/teams/03-fields.md")
+        .as("class a new field in MemberFields and in docs/reference/teams/fields.md")
         .containsExactlyInAnyOrderElementsOf(fields);
   }
 
@@ -51,7 +51,7 @@ class MemberFieldsTest {
   @Test
   void theReferenceShowsTheTable() throws IOException {
     List<String> shown = new ArrayList<>();
-    for (List<String> cells : rows("reference/teams/03-fields.md")) {
+    for (List<String> cells : rows("reference/teams/fields.md")) {
       for (String first : quoted(cells.getFirst())) {
         if (cells.size() == 4) {
           quoted(cells.get(1)).forEach(field ->

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * Translates the filters of a container list for an Engine, which knows neither tasks nor the ids of the cluster's networks
- * (docs/reference/engine/01-04-calls-and-errors.md, 3.3).
+ * (docs/reference/engine/calls-and-errors.md, 3.3).
  *
  * @param call for the Engine
  * @param isTask the filter that is left to apply to the Engine's response

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * What this node knows about the members of an overlay network, for {@code docker network inspect}
- * (docs/reference/engine/05-08-objects.md, 5.8).
+ * (docs/reference/engine/objects.md, 5.8).
  *
  * @param nodes by id; may include nodes of other networks
  * @param endpoints by task id
