@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sends session messages to the nodes: their node object, the managers, the network keys and the root certificates (dispatch
- * sheet, 1.4). Runs on the dispatcher's loop.
+ * Sends session messages to the nodes: their node object, the managers, the network keys and the root certificates
+ * (docs/reference/dispatch/sessions-and-assignments.md, 1.4). Runs on the dispatcher's loop.
  */
 final class SessionUpdates {
 

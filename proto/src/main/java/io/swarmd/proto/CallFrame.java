@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A piece of a gRPC call that a user makes through the Docker API (teams sheet, 5.4): one byte for the kind, four for the length,
- * and the content. There is no frame for metadata, so a client cannot name a user.
+ * A piece of a gRPC call that a user makes through the Docker API (docs/reference/teams/logins.md, 5.4): one byte for the kind,
+ * four for the length, and the content. There is no frame for metadata, so a client cannot name a user.
  */
 public record CallFrame(Kind kind, byte[] content) {
 

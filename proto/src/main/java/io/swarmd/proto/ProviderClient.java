@@ -30,7 +30,7 @@ import javax.net.ssl.TrustManager;
 
 /**
  * The HTTP client for OpenID Connect logins, used by managers, the web UI and {@code swarmctl}: HTTPS only, without redirects,
- * and with limits on time and size (teams sheet, 5.1). Its exceptions have messages for users.
+ * and with limits on time and size (docs/reference/teams/logins.md, 5.1). Its exceptions have messages for users.
  */
 public final class ProviderClient implements AutoCloseable {
 

@@ -49,7 +49,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads a swarm from a manager's directory (take-over sheet, 3). */
+/** Reads a swarm from a manager's directory (docs/reference/take-over.md, 3). */
 public final class EngineSwarmReader {
 
   private static final String KEY = "swarm-node.key";

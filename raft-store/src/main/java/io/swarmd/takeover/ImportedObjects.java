@@ -15,7 +15,7 @@ import java.util.List;
 
 /**
  * Converts the objects for swarmd's managers. They stay the same, except for the managers among the nodes: these are Engines,
- * which can only be workers here (take-over sheet, 4, 1). Pure.
+ * which can only be workers here (docs/reference/take-over.md, 4, 1). Pure.
  */
 public final class ImportedObjects {
 

@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Tracks each team's quota usage under one policy, and the tasks that stay pending until there is room (teams sheet, 7.1). These
- * tasks cost nothing until their team's usage changes. Not thread-safe.
+ * Tracks each team's quota usage under one policy, and the tasks that stay pending until there is room
+ * (docs/reference/teams/quotas.md, 7.1). These tasks cost nothing until their team's usage changes. Not thread-safe.
  */
 final class Quotas {
 

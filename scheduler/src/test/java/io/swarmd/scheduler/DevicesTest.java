@@ -20,7 +20,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tasks that ask for devices and GPUs (scheduling sheet, 2.9). */
+/** Tasks that ask for devices and GPUs (docs/reference/scheduling/nodes.md, 2.9). */
 class DevicesTest {
 
   private static final Node TWO_GPUS = having("n1", "/dev/nvidia0", "/dev/nvidia1");

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The file of the access policy, and its commands (teams sheet, 1.3 and 1.7). */
+/** The file of the access policy, and its commands (docs/reference/teams/policy.md, 1.3 and 1.7). */
 class AccessCommandsTest {
 
   private static final Path EXAMPLE = Checkout.file("docs/examples/access.yml");

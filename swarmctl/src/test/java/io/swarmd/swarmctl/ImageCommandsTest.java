@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Images of all nodes (control sheet, 18.9). */
+/** Images of all nodes (docs/reference/control/swarmctl.md, 18.9). */
 class ImageCommandsTest {
 
   private static final String W1 = """

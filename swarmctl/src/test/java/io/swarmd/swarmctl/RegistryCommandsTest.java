@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Logins that all nodes use (control sheet, 18.10). */
+/** Logins that all nodes use (docs/reference/control/swarmctl.md, 18.10). */
 @Tag("images-between-nodes-25")
 class RegistryCommandsTest {
 

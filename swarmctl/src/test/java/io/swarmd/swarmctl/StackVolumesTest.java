@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a deploy and a drain do about local volumes (orchestration sheet, 24.10). */
+/** What a deploy and a drain do about local volumes (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.10). */
 class StackVolumesTest {
 
   private static final String DB = "db: {image: db, volumes: ['data:/data']}";

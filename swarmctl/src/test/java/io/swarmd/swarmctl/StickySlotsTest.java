@@ -19,7 +19,7 @@ import java.util.Queue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What the command line says about sticky slots (control sheet, 18.1 and 18.2). */
+/** What the command line says about sticky slots (docs/reference/control/swarmctl.md, 18.1 and 18.2). */
 class StickySlotsTest {
 
   private static final String WAITS = "waits for a, which has its data: it is down";

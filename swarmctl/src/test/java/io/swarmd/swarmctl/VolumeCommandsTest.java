@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Cluster volumes (control sheet, 18.8). */
+/** Cluster volumes (docs/reference/control/swarmctl.md, 18.8). */
 class VolumeCommandsTest {
 
   private static final String DATA = """

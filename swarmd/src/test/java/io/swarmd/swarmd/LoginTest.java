@@ -70,7 +70,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Logins at a fake provider with swarmctl, and what docker and swarmctl may do then (teams sheet, section 5). */
+/**
+ * Logins at a fake provider with swarmctl, and what docker and swarmctl may do then (docs/reference/teams/logins.md, section 5).
+ */
 @Timeout(180)
 @Tag("longer")
 class LoginTest {

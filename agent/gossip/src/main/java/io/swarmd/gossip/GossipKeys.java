@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The keys for gossip messages (gossip sheet, 5).
+ * The keys for gossip messages (docs/reference/gossip.md, 5).
  *
  * @param ring the first key encrypts; all keys decrypt
  */

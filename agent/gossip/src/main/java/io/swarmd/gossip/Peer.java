@@ -3,7 +3,7 @@ package io.swarmd.gossip;
 import io.swarmd.model.address.IpAddress;
 
 /**
- * How to reach an address in an overlay network: a row of Docker's {@code overlay_peer_table} (gossip sheet, 4.1).
+ * How to reach an address in an overlay network: a row of Docker's {@code overlay_peer_table} (docs/reference/gossip.md, 4.1).
  *
  * @param address in the network
  * @param prefixLength of the network's subnet

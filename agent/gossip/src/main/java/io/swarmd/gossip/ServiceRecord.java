@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The names and the virtual IP of an endpoint: a row of Docker's {@code endpoint_table} (gossip sheet, 4.2).
+ * The names and the virtual IP of an endpoint: a row of Docker's {@code endpoint_table} (docs/reference/gossip.md, 4.2).
  *
  * @param name of the task or container; never empty
  * @param service its name; empty for containers outside services

@@ -8,8 +8,8 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Holds one block of a blob at a time, both plain and encoded (dispatch sheet, 13.7). Each block is compressed by itself, so a
- * transfer can continue at any block and from any node. Not thread-safe.
+ * Holds one block of a blob at a time, both plain and encoded (docs/reference/dispatch/images.md, 13.7). Each block is compressed
+ * by itself, so a transfer can continue at any block and from any node. Not thread-safe.
  */
 final class Block {
 

@@ -17,7 +17,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.slf4j.LoggerFactory;
 
-/** Converts between a blob and the compressed blocks in which nodes send and keep it (dispatch sheet, 13.7). */
+/**
+ * Converts between a blob and the compressed blocks in which nodes send and keep it (docs/reference/dispatch/images.md, 13.7).
+ */
 public final class CompressedBlobs {
 
   static final int MARKER_BYTES = 32;

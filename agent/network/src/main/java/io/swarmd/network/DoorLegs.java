@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The interfaces of a door in the networks of routes, which come and go while it runs (routes sheet, 2.3). Methods block. */
+/**
+ * The interfaces of a door in the networks of routes, which come and go while it runs (docs/reference/routes.md, 2.3). Methods
+ * block.
+ */
 final class DoorLegs {
 
   private static final String PREFIX = "net";

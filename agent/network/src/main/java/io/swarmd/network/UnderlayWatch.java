@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Tracks the address and interface to which other nodes send traffic for this node's tasks. When the machine's address changes,
  * the old one stays in use until an interface has the new one. A node that never had an address uses the loopback address until
- * it gets one (data-plane sheet, 2.1).
+ * it gets one (docs/reference/data-plane.md, 2.1).
  */
 final class UnderlayWatch {
 

@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 /**
  * Tasks that are about to be stopped. Managers announce to all nodes that a task takes no new connections before they tell its
  * own node to stop it. So once this node has the announcement, the other nodes need only a moment more. Doors then finish their
- * requests and close their connections, which the task also waits for (routes sheet, 3). Not thread-safe: runs on one loop.
+ * requests and close their connections, which the task also waits for (docs/reference/routes.md, 3). Not thread-safe: runs on one
+ * loop.
  */
 final class Withdrawals {
 

@@ -23,8 +23,8 @@ import org.eclipse.jetty.http.HttpParser;
 import org.eclipse.jetty.http.HttpVersion;
 
 /**
- * Scrapes two counters from a task's Prometheus endpoint (dispatch sheet, 14.3). It keeps one line at a time. No HTTP client
- * takes a socket that was opened in another network namespace.
+ * Scrapes two counters from a task's Prometheus endpoint (docs/reference/dispatch/resource-usage.md, 14.3). It keeps one line at
+ * a time. No HTTP client takes a socket that was opened in another network namespace.
  */
 public final class MetricsPage {
 

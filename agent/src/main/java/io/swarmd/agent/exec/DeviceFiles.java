@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Lists the device files of this machine (dispatch sheet, 5.10). */
+/** Lists the device files of this machine (docs/reference/dispatch/agent.md, 5.10). */
 public final class DeviceFiles {
 
   public static final Path DEV = Path.of("/dev");

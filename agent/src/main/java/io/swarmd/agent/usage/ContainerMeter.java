@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Reads the counters of one running container (dispatch sheet, 14.1). The Engine may see different pids and cgroup paths than
- * this process. So only a cgroup that is named after the container is trusted, and only a process in such a cgroup.
+ * Reads the counters of one running container (docs/reference/dispatch/resource-usage.md, 14.1). The Engine may see different
+ * pids and cgroup paths than this process. So only a cgroup that is named after the container is trusted, and only a process in
+ * such a cgroup.
  */
 public final class ContainerMeter {
 

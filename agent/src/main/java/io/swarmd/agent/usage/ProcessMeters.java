@@ -14,8 +14,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Reads the counters of tasks that are processes (dispatch sheet, 14.1): from their control groups, or else as the sum of their
- * processes. The kernel cannot list the processes of a session, so the tasks without groups share one list of all processes.
+ * Reads the counters of tasks that are processes (docs/reference/dispatch/resource-usage.md, 14.1): from their control groups, or
+ * else as the sum of their processes. The kernel cannot list the processes of a session, so the tasks without groups share one
+ * list of all processes.
  */
 public final class ProcessMeters {
 

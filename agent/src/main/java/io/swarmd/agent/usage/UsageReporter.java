@@ -22,8 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Reads the counters of the node's tasks every ten seconds and sends them to the leader (dispatch sheet, 14.1). It has an event
- * loop of its own, so that tasks and heartbeats never wait for the kernel's files. A node without tasks has no timer.
+ * Reads the counters of the node's tasks every ten seconds and sends them to the leader
+ * (docs/reference/dispatch/resource-usage.md, 14.1). It has an event loop of its own, so that tasks and heartbeats never wait for
+ * the kernel's files. A node without tasks has no timer.
  */
 public final class UsageReporter implements TaskWatcher, AutoCloseable {
 
@@ -119,7 +120,9 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
     }
   }
 
-  /** Reads the pages that the leader asks for (dispatch sheet, 14.3). Reports never wait for a task. */
+  /**
+   * Reads the pages that the leader asks for (docs/reference/dispatch/resource-usage.md, 14.3). Reports never wait for a task.
+   */
   private void readPages(List<TaskCounters> running, Map<String, String> labels) {
     Map<String, ErrorCounters> byService = new HashMap<>();
     labels.forEach((serviceId, label) -> ErrorCounters.parse(label).ifPresent(counters -> byService.put(serviceId, counters)));

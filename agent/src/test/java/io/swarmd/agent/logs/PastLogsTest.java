@@ -26,7 +26,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An agent whose task "old" of the service "web" was removed, and whose task "new" runs (dispatch sheet, 7.15 and 7.16). */
+/**
+ * An agent whose task "old" of the service "web" was removed, and whose task "new" runs
+ * (docs/reference/dispatch/logs-and-engines.md, 7.15 and 7.16).
+ */
 class PastLogsTest {
 
   private final SimulatedEnvironment environment = new SimulatedEnvironment(1);

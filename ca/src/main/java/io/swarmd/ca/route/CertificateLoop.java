@@ -44,9 +44,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives each host of a route its certificate, and renews it (routes sheet, 4). The keys are hosts. A host has at most one call in
- * flight, which answers outside the loop and then wakes it. An order is stored with its key before the CA may issue anything, so
- * a new leader finishes the same order.
+ * Gives each host of a route its certificate, and renews it (docs/reference/routes.md, 4). The keys are hosts. A host has at most
+ * one call in flight, which answers outside the loop and then wakes it. An order is stored with its key before the CA may issue
+ * anything, so a new leader finishes the same order.
  */
 public final class CertificateLoop extends Reconciler<String> {
 

@@ -13,7 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** When a certificate is ordered, and what is stored after each step (routes sheet, 4.3 to 4.5). Pure. */
+/** When a certificate is ordered, and what is stored after each step (docs/reference/routes.md, 4.3 to 4.5). Pure. */
 final class OrderRules {
 
   /** Let's Encrypt allows five failures an hour for a name. */

@@ -1,2 +1,2 @@
-/** Orders and renews the certificates of routes (routes sheet, 4). */
+/** Orders and renews the certificates of routes (docs/reference/routes.md, 4). */
 package io.swarmd.ca.route;

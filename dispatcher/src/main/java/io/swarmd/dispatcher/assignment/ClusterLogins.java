@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds the cluster's registry credentials to tasks as they are sent to a node (dispatch sheet, 13.3). Stored tasks stay as they
- * are, so a renewed login replaces none.
+ * Adds the cluster's registry credentials to tasks as they are sent to a node (docs/reference/dispatch/images.md, 13.3). Stored
+ * tasks stay as they are, so a renewed login replaces none.
  */
 public final class ClusterLogins {
 

@@ -15,7 +15,7 @@ import io.swarmd.store.Table;
 import java.util.List;
 import java.util.Optional;
 
-/** A cluster volume as one of its nodes sees it (dispatch sheet, 2.4). */
+/** A cluster volume as one of its nodes sees it (docs/reference/dispatch/sessions-and-assignments.md, 2.4). */
 public record NodeVolume(VolumeAssignment assignment, State state) {
 
   /** All volumes that are on the node, or on their way there or back. */

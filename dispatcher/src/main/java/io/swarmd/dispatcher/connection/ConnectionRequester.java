@@ -30,7 +30,10 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks a request, logs who connects to a task, and asks the node to connect to this manager (dispatch sheet, 12.2). */
+/**
+ * Checks a request, logs who connects to a task, and asks the node to connect to this manager
+ * (docs/reference/dispatch/connections.md, 12.2).
+ */
 final class ConnectionRequester {
 
   static final Status NOTHING_ASKED =
@@ -144,7 +147,7 @@ final class ConnectionRequester {
         });
   }
 
-  /** Checks whether a task's node can open connections (dispatch sheet, 12.2). */
+  /** Checks whether a task's node can open connections (docs/reference/dispatch/connections.md, 12.2). */
   static final class Reachability {
 
     private Reachability() {}

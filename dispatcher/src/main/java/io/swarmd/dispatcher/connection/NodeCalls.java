@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends requests for connections to the nodes, during one leadership term (dispatch sheet, 12.2). Thread-safe; its state
- * belongs to one event loop.
+ * Sends requests for connections to the nodes, during one leadership term (docs/reference/dispatch/connections.md, 12.2).
+ * Thread-safe; its state belongs to one event loop.
  */
 public final class NodeCalls implements AutoCloseable {
 

@@ -31,8 +31,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * Makes this manager's own calls to nodes, each over a new connection (dispatch sheet, 12.8). Like a gRPC call, a call ends when
- * the caller's {@link Context} is cancelled, and its result is delivered in that context. Thread-safe.
+ * Makes this manager's own calls to nodes, each over a new connection (docs/reference/dispatch/connections.md, 12.8). Like a gRPC
+ * call, a call ends when the caller's {@link Context} is cancelled, and its result is delivered in that context. Thread-safe.
  */
 public final class NodeRpc {
 
@@ -130,7 +130,10 @@ public final class NodeRpc {
     return () -> call.start().thenAccept(status -> end.end(status.isOk() ? status : explain.apply(status)));
   }
 
-  /** Runs a scheduled command in a task (orchestration sheet, 21.5). Never fails: the result says why there is no exit code. */
+  /**
+   * Runs a scheduled command in a task (docs/reference/orchestration/nodes-order-and-schedules.md, 21.5). Never fails: the result
+   * says why there is no exit code.
+   */
   public CompletableFuture<CommandEnd> exec(String taskId, String job, TaskCommand command) {
     CommandOutput output = new CommandOutput();
     return new Call(OpenConnection.newBuilder().setTaskId(taskId).setCaller(SCHEDULE).setPurpose("job " + job)

@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Connects clients with tasks, on every manager (dispatch sheet, section 12). A follower finds only tasks that have already been
- * replicated to it.
+ * Connects clients with tasks, on every manager (docs/reference/dispatch/connections.md, section 12). A follower finds only tasks
+ * that have already been replicated to it.
  */
 public final class TaskConnectionsService extends TaskConnectionsGrpc.TaskConnectionsImplBase {
 

@@ -13,7 +13,7 @@ import io.swarmd.store.Table;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Finds a task by the names that users may give it (dispatch sheet, 12.1). */
+/** Finds a task by the names that users may give it (docs/reference/dispatch/connections.md, 12.1). */
 record TaskSearch(StoreView view) {
 
   /** Shorter prefixes of a container id would often match a container that the user does not mean. */

@@ -41,8 +41,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the source of each image that a node needs, during one leadership term (dispatch sheet, 13.1). Its state is lost with
- * the term: nodes ask the next leader again. Thread-safe; its state belongs to one event loop.
+ * Chooses the source of each image that a node needs, during one leadership term (docs/reference/dispatch/images.md, 13.1). Its
+ * state is lost with the term: nodes ask the next leader again. Thread-safe; its state belongs to one event loop.
  */
 public final class ImageFinder implements AutoCloseable {
 

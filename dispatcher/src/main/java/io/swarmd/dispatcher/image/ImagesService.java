@@ -47,7 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The Images service, on every manager (dispatch sheet, 13.2). */
+/** The Images service, on every manager (docs/reference/dispatch/images.md, 13.2). */
 public final class ImagesService extends ImagesGrpc.ImagesImplBase {
 
   /** More would delay this manager's Raft traffic. */

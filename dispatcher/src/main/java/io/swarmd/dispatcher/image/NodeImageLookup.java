@@ -35,7 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** Looks images up on nodes, and through them at registries (dispatch sheet, 13.8). Thread-safe. */
+/** Looks images up on nodes, and through them at registries (docs/reference/dispatch/images.md, 13.8). Thread-safe. */
 public final class NodeImageLookup implements ImageLookup {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides where a node gets an image (dispatch sheet, 13.1). Pure functions. */
+/** Decides where a node gets an image (docs/reference/dispatch/images.md, 13.1). Pure functions. */
 final class SourceRules {
 
   /** Through managers, more at a time would take no less time. */

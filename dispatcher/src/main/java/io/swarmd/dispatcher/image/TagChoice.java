@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Chooses among the images that nodes have under one tag (dispatch sheet, 13.8). Pure. */
+/** Chooses among the images that nodes have under one tag (docs/reference/dispatch/images.md, 13.8). Pure. */
 final class TagChoice {
 
   private TagChoice() {}

@@ -17,8 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Adds up what all doors have counted, for each route and each task (routes sheet, 7). Only the usage tracker's loop changes it;
- * any thread may read.
+ * Adds up what all doors have counted, for each route and each task (docs/reference/routes.md, 7). Only the usage tracker's loop
+ * changes it; any thread may read.
  */
 public final class DoorTracker {
 

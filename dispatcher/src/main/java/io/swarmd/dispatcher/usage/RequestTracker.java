@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Asks nodes for the request counters of tasks whose service is in a rollout, and keeps the latest (dispatch sheet, 14.3). Only
- * the usage tracker's loop changes it; any thread may read.
+ * Asks nodes for the request counters of tasks whose service is in a rollout, and keeps the latest
+ * (docs/reference/dispatch/resource-usage.md, 14.3). Only the usage tracker's loop changes it; any thread may read.
  */
 final class RequestTracker implements RequestCounts {
 

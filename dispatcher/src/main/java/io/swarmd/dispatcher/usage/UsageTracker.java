@@ -34,8 +34,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Keeps the latest metrics of each task, and 15 minutes of sums for each service and node (dispatch sheet, 14.2). Nodes report to
- * the leader only, so on other managers the metrics expire. Thread-safe; its state belongs to one event loop.
+ * Keeps the latest metrics of each task, and 15 minutes of sums for each service and node
+ * (docs/reference/dispatch/resource-usage.md, 14.2). Nodes report to the leader only, so on other managers the metrics expire.
+ * Thread-safe; its state belongs to one event loop.
  */
 public final class UsageTracker implements TaskUse {
 

@@ -20,7 +20,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Keeps one team from taking all addresses of a network that it does not own, such as ingress (teams sheet, 7.4). */
+/**
+ * Keeps one team from taking all addresses of a network that it does not own, such as ingress (docs/reference/teams/quotas.md,
+ * 7.4).
+ */
 final class AddressShares {
 
   /** What objects beyond their share wait for, beside an address. */

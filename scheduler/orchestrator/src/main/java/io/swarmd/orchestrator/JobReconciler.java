@@ -37,9 +37,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Runs jobs until they are complete (orchestration sheet, section 7). When a task of a replicated job ends, only the slots that
- * changed are reconciled; global jobs are reconciled slot by slot. Nodes that are drained, down or removed lose tasks of jobs
- * as they lose other tasks (7.3).
+ * Runs jobs until they are complete (docs/reference/orchestration/services.md, section 7). When a task of a replicated job ends,
+ * only the slots that changed are reconciled; global jobs are reconciled slot by slot. Nodes that are drained, down or removed
+ * lose tasks of jobs as they lose other tasks (7.3).
  */
 final class JobReconciler {
 

@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Chooses GPUs for the label {@code swarmd.gpus} (scheduling sheet, 2.9). A task may have those of the tasks that it replaces.
- * Otherwise an update with the order start-first would wait for ever, and with stop-first another task could take them.
+ * Chooses GPUs for the label {@code swarmd.gpus} (docs/reference/scheduling/nodes.md, 2.9). A task may have those of the tasks
+ * that it replaces. Otherwise an update with the order start-first would wait for ever, and with stop-first another task could
+ * take them.
  *
  * @param counted empty for tasks that need no choice
  */

@@ -30,7 +30,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** The homes that bind a waiting task, and the rules by which they do (orchestration sheet, 24.3, 24.4 and 24.8). Pure. */
+/**
+ * The homes that bind a waiting task, and the rules by which they do
+ * (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.3, 24.4 and 24.8). Pure.
+ */
 final class TaskData {
 
   private final Task task;

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Chooses cluster volumes for all mounts of tasks that are alike (scheduling sheet, 2.7).
+ * Chooses cluster volumes for all mounts of tasks that are alike (docs/reference/scheduling/nodes.md, 2.7).
  *
  * @param mounts in the order in which the tasks have them
  */

@@ -24,8 +24,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Decides whether a volume suits a task's mount on a node (scheduling sheet, 2.7). Checks that are the same for all nodes come
- * first, so that they count as one reason.
+ * Decides whether a volume suits a task's mount on a node (docs/reference/scheduling/nodes.md, 2.7). Checks that are the same for
+ * all nodes come first, so that they count as one reason.
  */
 record VolumeRules(Used used, RequestedVolume mount, Hosts hosts) {
 

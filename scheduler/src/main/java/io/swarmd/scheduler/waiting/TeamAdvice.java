@@ -16,7 +16,9 @@ import io.swarmd.store.access.Teams;
 import java.util.List;
 import java.util.Optional;
 
-/** Warns about a service whose tasks will stay pending for its team's nodes or quota (teams sheet, section 7). */
+/**
+ * Warns about a service whose tasks will stay pending for its team's nodes or quota (docs/reference/teams/quotas.md, section 7).
+ */
 final class TeamAdvice {
 
   private TeamAdvice() {}

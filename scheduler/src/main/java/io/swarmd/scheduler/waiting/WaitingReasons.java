@@ -172,7 +172,8 @@ final class WaitingReasons {
   }
 
   /**
-   * The hosts that refuse a task, by the first rule each fails, the most frequent first (scheduling sheet, 2.1).
+   * The hosts that refuse a task, by the first rule each fails, the most frequent first (docs/reference/scheduling/nodes.md,
+   * 2.1).
    *
    * @param text each reason with the names of its nodes
    * @param fitting how many hosts would take it

@@ -37,8 +37,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Publishes cluster volumes to the nodes that need them, and unpublishes them from the others (scheduling sheet, 2.8). The keys
- * are volume ids.
+ * Publishes cluster volumes to the nodes that need them, and unpublishes them from the others
+ * (docs/reference/scheduling/nodes.md, 2.8). The keys are volume ids.
  *
  * <p>A volume has at most one call in flight. CSI plugins answer outside the loop, and then wake it. Each call is recorded in the
  * store before it is made, so a new leader knows which calls to retry.

@@ -29,7 +29,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/** The commands for the access policy (teams sheet, 1.3). */
+/** The commands for the access policy (docs/reference/teams/policy.md, 1.3). */
 public final class AccessCommands {
 
   private static final Flag FORCE = Flag.toggle("--force", "-f", "do not ask");

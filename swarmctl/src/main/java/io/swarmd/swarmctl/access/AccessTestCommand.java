@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The command {@code access test} (teams sheet, 1.7). */
+/** The command {@code access test} (docs/reference/teams/policy.md, 1.7). */
 final class AccessTestCommand {
 
   private static final Flag USER = Flag.text("--as", "a user, or token:NAME, in place of yourself; for admins");

@@ -33,7 +33,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the YAML file of a policy (teams sheet, 1.3). */
+/** Reads the YAML file of a policy (docs/reference/teams/policy.md, 1.3). */
 final class PolicyFile {
 
   static final String DIGEST_PREFIX = "sha256:";

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Chooses between the control socket, which allows all, and a Docker API, which authenticates users (teams sheet, 5.5). */
+/**
+ * Chooses between the control socket, which allows all, and a Docker API, which authenticates users
+ * (docs/reference/teams/logins.md, 5.5).
+ */
 public final class Destination {
 
   public static final String USUAL_SOCKET = "/var/run/swarmd.sock";

@@ -33,8 +33,8 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
 /**
- * Makes gRPC calls through a manager's Docker API, with the user's rights (teams sheet, 5.4). Unary calls are plain requests, and
- * share a connection. Every other call upgrades its own connection.
+ * Makes gRPC calls through a manager's Docker API, with the user's rights (docs/reference/teams/logins.md, 5.4). Unary calls are
+ * plain requests, and share a connection. Every other call upgrades its own connection.
  */
 final class GatewayChannel extends Channel {
 

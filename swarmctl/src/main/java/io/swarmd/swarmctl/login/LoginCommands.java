@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** {@code swarmctl login} and {@code logout} (teams sheet, 5.3). */
+/** {@code swarmctl login} and {@code logout} (docs/reference/teams/logins.md, 5.3). */
 public final class LoginCommands {
 
   private static final Flag AUTHORITY = Flag.text("--tlscacert",

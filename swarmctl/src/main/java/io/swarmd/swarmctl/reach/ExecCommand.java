@@ -22,7 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Runs a command in a task, with the flags of {@code docker exec} (dispatch sheet, section 12). */
+/** Runs a command in a task, with the flags of {@code docker exec} (docs/reference/dispatch/connections.md, section 12). */
 public final class ExecCommand {
 
   private static final Flag INTERACTIVE = Flag.toggle("--interactive", "-i", "pass on what is typed or piped in");

@@ -33,7 +33,10 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 
-/** Runs a command once with the settings of a service, as a job that is removed afterwards (dispatch sheet, 12.9). */
+/**
+ * Runs a command once with the settings of a service, as a job that is removed afterwards
+ * (docs/reference/dispatch/connections.md, 12.9).
+ */
 public final class OneOffCommand {
 
   private static final Flag ENTRYPOINT = Flag.text("--entrypoint", "in place of the entrypoint of the service; \"\" for none");

@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Forwards a local port to a port of a task (dispatch sheet, section 12). */
+/** Forwards a local port to a port of a task (docs/reference/dispatch/connections.md, section 12). */
 public final class PortForward {
 
   private static final int MAX = 65_535;

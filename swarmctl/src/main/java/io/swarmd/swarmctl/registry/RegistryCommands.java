@@ -30,7 +30,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The commands for the registry credentials that all nodes use (control sheet, 18.10). They are kept as secrets with a label. */
+/**
+ * The commands for the registry credentials that all nodes use (docs/reference/control/swarmctl.md, 18.10). They are kept as
+ * secrets with a label.
+ */
 public final class RegistryCommands {
 
   private static final Flag USER = Flag.text("--username", "user name; without it, the login of the docker command line is taken")

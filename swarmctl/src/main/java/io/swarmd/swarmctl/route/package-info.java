@@ -1,2 +1,2 @@
-/** The commands for routes (routes sheet, 6). */
+/** The commands for routes (docs/reference/routes.md, 6). */
 package io.swarmd.swarmctl.route;

@@ -17,7 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Prints the last and next runs of the scheduled commands in services' tasks (orchestration sheet, 21.5). */
+/**
+ * Prints the last and next runs of the scheduled commands in services' tasks
+ * (docs/reference/orchestration/nodes-order-and-schedules.md, 21.5).
+ */
 final class ExecJobTable {
 
   private ExecJobTable() {}

@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** Shows a service's rollout: its tasks and errors by version, and the commands to run next (control sheet, 18.2). */
+/**
+ * Shows a service's rollout: its tasks and errors by version, and the commands to run next (docs/reference/control/swarmctl.md,
+ * 18.2).
+ */
 final class RolloutDetails {
 
   private RolloutDetails() {}

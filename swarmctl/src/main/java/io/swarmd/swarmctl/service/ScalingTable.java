@@ -9,7 +9,7 @@ import io.swarmd.swarmctl.text.Columns;
 import io.swarmd.swarmctl.text.Times;
 import java.util.List;
 
-/** Prints why each autoscaled service has its replica count (orchestration sheet, 22.4). */
+/** Prints why each autoscaled service has its replica count (docs/reference/orchestration/scaling.md, 22.4). */
 final class ScalingTable {
 
   private ScalingTable() {}

@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Finds all that would stop a deploy halfway, before anything is made (compose-files sheet, 11).
+ * Finds all that would stop a deploy halfway, before anything is made (docs/reference/compose-files/deploys.md, 11).
  *
  * @param problems gets each with its file and line
  */

@@ -31,7 +31,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides which homes a deploy makes, and what speaks against it (orchestration sheet, 24.10). It changes nothing. */
+/**
+ * Decides which homes a deploy makes, and what speaks against it (docs/reference/orchestration/sticky-slots-and-volume-homes.md,
+ * 24.10). It changes nothing.
+ */
 final class HomePlan {
 
   /**

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
 
 /**
  * Mounts each {@code VOLUME} of an image that the file does not mount. Compose keeps its data when it replaces a container, while
- * every task would get a new one. Only images that some node has are known (orchestration sheet, 24.10).
+ * every task would get a new one. Only images that some node has are known
+ * (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.10).
  */
 final class ImageVolumes {
 

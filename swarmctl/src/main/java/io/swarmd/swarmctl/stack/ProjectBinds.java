@@ -34,9 +34,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Turns the bind mounts below the project's folder into what other nodes can have (compose-files sheet, 10). No rule separates
- * settings from data, so a wrong guess must lose nothing: only what no task writes is sent again by each deploy. A bind that
- * stays in a spec is used in place.
+ * Turns the bind mounts below the project's folder into what other nodes can have (docs/reference/compose-files/deploys.md, 10).
+ * No rule separates settings from data, so a wrong guess must lose nothing: only what no task writes is sent again by each
+ * deploy. A bind that stays in a spec is used in place.
  */
 final class ProjectBinds {
 

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A file or folder of this machine as the data of a config or secret (compose-files sheet, 10).
+ * A file or folder of this machine as the data of a config or secret (docs/reference/compose-files/deploys.md, 10).
  *
  * @param file what was read
  * @param isPrivate whether it must be a secret, because everybody who sees a config can read it

@@ -27,7 +27,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Gives the local volumes and data folders of a stack their homes (orchestration sheet, 24.10). */
+/**
+ * Gives the local volumes and data folders of a stack their homes (docs/reference/orchestration/sticky-slots-and-volume-homes.md,
+ * 24.10).
+ */
 final class StackVolumes {
 
   private final Invocation in;

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Names the local volumes that a drain affects, and moves them if it is asked to (control sheet, 18.1). */
+/** Names the local volumes that a drain affects, and moves them if it is asked to (docs/reference/control/swarmctl.md, 18.1). */
 public final class DrainedVolumes {
 
   public static final Flag MOVE =

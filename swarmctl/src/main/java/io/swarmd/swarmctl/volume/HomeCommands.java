@@ -28,7 +28,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The commands for local volumes and their homes (control sheet, 18.8). */
+/** The commands for local volumes and their homes (docs/reference/control/swarmctl.md, 18.8). */
 public final class HomeCommands {
 
   static final Flag LOCAL = Flag.toggle("--local", "list only local volumes; -q and --format then count for them");

@@ -36,7 +36,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The commands for volumes. Local ones are left to {@link HomeCommands} (control sheet, 18.8). */
+/** The commands for volumes. Local ones are left to {@link HomeCommands} (docs/reference/control/swarmctl.md, 18.8). */
 public final class VolumeCommands {
 
   private static final Flag AVAILABILITY = availability("");

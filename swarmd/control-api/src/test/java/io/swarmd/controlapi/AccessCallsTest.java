@@ -39,7 +39,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The calls for the access policy (teams sheet, section 1). */
+/** The calls for the access policy (docs/reference/teams/policy.md, section 1). */
 class AccessCallsTest {
 
   private final ControlFixture control = new ControlFixture();

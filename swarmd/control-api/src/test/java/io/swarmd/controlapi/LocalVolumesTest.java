@@ -47,7 +47,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The calls for local volumes and their homes (orchestration sheet, 24.8 and 24.9). */
+/** The calls for local volumes and their homes (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.8 and 24.9). */
 class LocalVolumesTest {
 
   private final ControlFixture control = new ControlFixture();

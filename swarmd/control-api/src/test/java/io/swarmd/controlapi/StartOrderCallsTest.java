@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Which services have to wait for others (orchestration sheet, 20.1). */
+/** Which services have to wait for others (docs/reference/orchestration/nodes-order-and-schedules.md, 20.1). */
 class StartOrderCallsTest {
 
   private final ControlFixture control = new ControlFixture();

@@ -93,7 +93,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The calls of members, viewers and operators (teams sheet, section 2). */
+/** The calls of members, viewers and operators (docs/reference/teams/calls.md, section 2). */
 class TeamCallsTest {
 
   private static final String STACK = "com.docker.stack.namespace";

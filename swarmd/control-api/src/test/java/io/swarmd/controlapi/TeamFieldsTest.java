@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The rules for fields hold in each way that a spec gets into the store (teams sheet, section 3). Erin is an admin. */
+/**
+ * The rules for fields hold in each way that a spec gets into the store (docs/reference/teams/fields.md, section 3). Erin is an
+ * admin.
+ */
 class TeamFieldsTest {
 
   private static final String MOUNTS_ROOT = "task { container { mounts { source: '/' target: '/m' } } }";

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The calls for cluster volumes (control sheet, section 13). */
+/** The calls for cluster volumes (docs/reference/control/api.md, section 13). */
 class VolumeCallsTest {
 
   private final ControlFixture control = new ControlFixture();

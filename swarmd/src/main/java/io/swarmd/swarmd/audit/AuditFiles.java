@@ -25,7 +25,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The files of the audit log, one for each day in UTC (teams sheet, 8.4). For one thread, except {@link #since}. */
+/**
+ * The files of the audit log, one for each day in UTC (docs/reference/teams/audit.md, 8.4). For one thread, except {@link
+ * #since}.
+ */
 final class AuditFiles {
 
   static final int KEPT_DAYS = 400;

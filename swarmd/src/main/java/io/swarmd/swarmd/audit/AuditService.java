@@ -32,7 +32,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Sends lines of this manager's audit files, as fast as the client reads them (teams sheet, 8.6). */
+/** Sends lines of this manager's audit files, as fast as the client reads them (docs/reference/teams/audit.md, 8.6). */
 public final class AuditService extends AuditGrpc.AuditImplBase {
 
   /** For admins, and as many for members, who so cannot keep admins out. */

@@ -28,7 +28,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Builds audit entries from a committed transaction alone, so that all managers get the same (teams sheet, 8.2). Pure. */
+/**
+ * Builds audit entries from a committed transaction alone, so that all managers get the same (docs/reference/teams/audit.md,
+ * 8.2). Pure.
+ */
 final class Entries {
 
   /** More changed fields of one object are counted. */

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Puts rejections, logins and connections into the replicated log, on the leader. Each action is limited to ten entries a second;
- * the rest is only counted (teams sheet, 8.3).
+ * the rest is only counted (docs/reference/teams/audit.md, 8.3).
  */
 public final class ReportService extends AuditReportsGrpc.AuditReportsImplBase {
 

@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends lines to a syslog server in the format of RFC 5424 (teams sheet, 8.5). Only its own loop waits for the server. Lines wait
- * in memory meanwhile, up to a limit.
+ * Sends lines to a syslog server in the format of RFC 5424 (docs/reference/teams/audit.md, 8.5). Only its own loop waits for the
+ * server. Lines wait in memory meanwhile, up to a limit.
  */
 final class Syslog implements AutoCloseable {
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /**
  * The address to which other nodes send traffic for this node's tasks: the value of {@code --data-path-addr}, or the address this
  * node is known by, or the one from which it reaches the managers. A machine that has none of these has its loopback address,
- * which is enough for a swarm of one node (data-plane sheet, 2.1).
+ * which is enough for a swarm of one node (docs/reference/data-plane.md, 2.1).
  *
  * @param asked an address, a host or an interface; empty for none
  * @param own the addresses this node listens on or advertises, including wildcards

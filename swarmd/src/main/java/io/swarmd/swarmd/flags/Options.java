@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/** The flags of {@code swarmd}: SwarmKit's (control sheet, section 19), and additional ones. */
+/** The flags of {@code swarmd}: SwarmKit's (docs/reference/control/swarmctl.md, section 19), and additional ones. */
 @Command(name = "swarmd", sortOptions = false, usageHelpAutoWidth = true,
     description = {
     "Runs one member of a swarm: a manager, a worker, or both.",
@@ -345,7 +345,7 @@ public final class Options {
     }
   }
 
-  /** Other machines would resolve a wildcard to themselves (identity sheet, 13.9). */
+  /** Other machines would resolve a wildcard to themselves (docs/reference/identity/members.md, 13.9). */
   private static void checkAdvertised(HostAndPort address) {
     if (ListenAddress.isWildcard(address.host()) || address.port() == 0) {
       throw new InvalidOption("--advertise-remote-api: others cannot connect to " + address

@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes a node leave its cluster. A manager is first removed from the Raft group, so that no dead member counts towards the
- * quorum; then its tasks end, the managers are informed, and its state is erased (identity sheet, 13.10 and 15.10). Once started,
- * this continues whatever the managers answer; the caller is warned about what could not be reported to them. Blocks; any thread
- * may call.
+ * quorum; then its tasks end, the managers are informed, and its state is erased (docs/reference/identity/members.md, 13.10 and
+ * 15.10). Once started, this continues whatever the managers answer; the caller is warned about what could not be reported to
+ * them. Blocks; any thread may call.
  */
 public final class LeaveCoordinator {
 
@@ -229,7 +229,10 @@ public final class LeaveCoordinator {
     }
   }
 
-  /** Docker Engine's messages for a manager that is asked to leave without force (identity sheet, section 17). Pure. */
+  /**
+   * Docker Engine's messages for a manager that is asked to leave without force (docs/reference/identity/members.md, section 17).
+   * Pure.
+   */
   static final class LeaveRefusal {
 
     private static final String MANAGER =

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates the objects that a cluster needs before the leader's parts start, if they are missing: cluster, own node, ingress
- * network, and the predefined networks of every node (identity sheet, section 14). Once the cluster object has the CA's key,
- * deletes the key from this manager's disk.
+ * network, and the predefined networks of every node (docs/reference/identity/members.md, section 14). Once the cluster object
+ * has the CA's key, deletes the key from this manager's disk.
  */
 public final class ClusterInitializer implements Supplier<CompletableFuture<?>> {
 

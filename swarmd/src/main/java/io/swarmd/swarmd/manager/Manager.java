@@ -388,7 +388,10 @@ public final class Manager implements AutoCloseable {
           images, moves, folders, new ImageSourcesService(imageFinder::get));
     }
 
-    /** Calls the controller of a CSI plugin on a node (dispatch sheet, 12.6). A failure of the plugin is an answer. */
+    /**
+     * Calls the controller of a CSI plugin on a node (docs/reference/dispatch/connections.md, 12.6). A failure of the plugin is
+     * an answer.
+     */
     CompletableFuture<DriverAnswer> callDriver(String nodeId, DriverCall call) {
       return rpc.call(OpenConnection.newBuilder().setNodeId(nodeId).setDriver(call).build(), CSI_TIMEOUT)
           .thenApply(answer -> NodeRpc.parse(DriverAnswer.parser(), answer));

@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 
 /**
  * Exports the resource usage of the node's tasks as metrics, read at each scrape. Names and labels are cAdvisor's, so that its
- * dashboards work (dispatch sheet, 14.1).
+ * dashboards work (docs/reference/dispatch/resource-usage.md, 14.1).
  *
  * @param limit how long a scrape waits for the agent; after that it has all other metrics
  * @param directory the node's state directory

@@ -17,8 +17,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The secret drivers of this machine: programs with a socket in one folder, and plug-ins of the Engine (dispatch sheet, 2.3.6).
- * They are looked up for each call, so nothing runs while no secret has a driver. Thread-safe.
+ * The secret drivers of this machine: programs with a socket in one folder, and plug-ins of the Engine
+ * (docs/reference/dispatch/sessions-and-assignments.md, 2.3.6). They are looked up for each call, so nothing runs while no secret
+ * has a driver. Thread-safe.
  *
  * @param engine the address of this machine's Engine; asked for each time, as one may be installed later
  */

@@ -124,7 +124,7 @@ public record TakeOver(Path directory, EngineSwarm swarm) implements ImportedClu
     return directory.toString();
   }
 
-  /** Finds reasons against taking over the swarm now (take-over sheet, 4). Pure. */
+  /** Finds reasons against taking over the swarm now (docs/reference/take-over.md, 4). Pure. */
   private static final class TakeOverChecks {
 
     private TakeOverChecks() {}

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks tokens of a fake provider (teams sheet, 5.1). */
+/** Checks tokens of a fake provider (docs/reference/teams/logins.md, 5.1). */
 class IdTokenTest {
 
   private static final String DISCOVERY = "/.well-known/openid-configuration";

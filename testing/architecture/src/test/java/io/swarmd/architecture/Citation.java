@@ -3,8 +3,10 @@ package io.swarmd.architecture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What a comment names of docs/reference, as {@code (x sheet, 2.3 rule 6, 4.1 and section 10)}.
@@ -17,7 +19,7 @@ record Citation(String text, String topic, List<String[]> numbers) {
 
   private static final String DESIGN = "design";
   private static final Pattern BEGINNING = Pattern.compile("\\b(?!(?:the|a|this|that|fact) )([A-Za-z][a-z-]+) sheets?"
-      + "(?=[,;.:)'*]| \\*/)|\\b[dD]esign notes(?=[,;.:)])");
+      + "(?=[,;.:)'*]| \\*/)|\\b[dD]esign notes(?=[,;.:)])|\\bdocs/reference/([a-z-]+)[a-z/-]*\\.md(?=, )");
   /** A rule may be a row such as 8c; the letter is the row's own matter. */
   private static final Pattern NUMBER = Pattern.compile("[,;]? (?:and |to |or )?"
       + "(?:(sections?|rules?|table|steps?) )?(\\d+(?:\\.\\d+)*|[A-H]\\d?)(?:(?<=\\d)[a-z])?\\b");
@@ -25,7 +27,7 @@ record Citation(String text, String topic, List<String[]> numbers) {
   private static final Pattern LINE_END = Pattern.compile("\\n\\s*(?:\\*(?!/)|//)?\\s*");
 
   static List<Citation> in(String source) {
-    if (!source.contains("sheet") && !source.contains("esign notes")) {
+    if (!source.contains("sheet") && !source.contains("esign notes") && !source.contains("docs/reference/")) {
       return List.of();
     }
     String text = LINE_END.matcher(source).replaceAll(" ");
@@ -45,7 +47,8 @@ record Citation(String text, String topic, List<String[]> numbers) {
           section = named;
         }
       }
-      String topic = beginning.group(1) == null ? DESIGN : beginning.group(1).toLowerCase(Locale.ROOT);
+      String topic = Stream.of(beginning.group(1), beginning.group(2)).filter(Objects::nonNull).findFirst().orElse(DESIGN)
+          .toLowerCase(Locale.ROOT);
       found.add(new Citation(text.substring(beginning.start(), end), topic, numbers));
     }
     return found;

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Writes packed folders (compose-files sheet, 10). Users choose their names and links, and the agent is root. So it writes only
- * new files, and only where no container can reach them yet.
+ * Writes packed folders (docs/reference/compose-files/deploys.md, 10). Users choose their names and links, and the agent is root.
+ * So it writes only new files, and only where no container can reach them yet.
  */
 final class Unpacking {
 

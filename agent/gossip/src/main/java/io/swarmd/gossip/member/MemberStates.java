@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decides which members are alive, suspect, dead or gone, and applies received changes (gossip sheet, 2.4). */
+/** Decides which members are alive, suspect, dead or gone, and applies received changes (docs/reference/gossip.md, 2.4). */
 final class MemberStates {
 
   private static final Logger log = LoggerFactory.getLogger(MemberStates.class);
@@ -201,7 +201,7 @@ final class MemberStates {
 
   /**
    * A member that did not answer, with the members that reported it. It has time to refute the suspicion. Each further report
-   * shortens that time, so that a member with a bad connection cannot remove others alone (gossip sheet, 2.4).
+   * shortens that time, so that a member with a bad connection cannot remove others alone (docs/reference/gossip.md, 2.4).
    */
   static final class Suspicion {
 

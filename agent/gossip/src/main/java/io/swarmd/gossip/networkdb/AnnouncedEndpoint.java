@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * An endpoint that was announced to Engines, and the next step towards its new state (gossip sheet, 7.3).
+ * An endpoint that was announced to Engines, and the next step towards its new state (docs/reference/gossip.md, 7.3).
  *
  * @param key of its rows; a changed endpoint gets new rows, because Engines up to 28.5 treat a changed peer as lost
  * @param disabledNanos since when it gets no new connections; set only if its record is disabled

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Sends rows to one member by TCP: all of them, or only the changed ones (gossip sheet, 3.4). */
+/** Sends rows to one member by TCP: all of them, or only the changed ones (docs/reference/gossip.md, 3.4). */
 final class BulkSyncs {
 
   /** Members accept at most 20 MiB. */

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Exchanges all rows once with each new member, one at a time. Nothing is announced in a network before the first member has
- * answered, because the Lamport clock would be behind (gossip sheet, 3.4).
+ * answered, because the Lamport clock would be behind (docs/reference/gossip.md, 3.4).
  */
 final class FirstSyncs {
 

@@ -17,7 +17,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Handles messages from other members, stores what is new, and passes it on (gossip sheet, 3.3). */
+/** Handles messages from other members, stores what is new, and passes it on (docs/reference/gossip.md, 3.3). */
 final class Inbox {
 
   private static final Logger log = LoggerFactory.getLogger(Inbox.class);

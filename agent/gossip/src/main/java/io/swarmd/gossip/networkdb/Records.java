@@ -11,7 +11,7 @@ import io.swarmd.gossip.wire.proto.PortConfig;
 import io.swarmd.model.address.IpAddress;
 import java.util.Optional;
 
-/** Reads and writes the values of rows (gossip sheet, 4). */
+/** Reads and writes the values of rows (docs/reference/gossip.md, 4). */
 final class Records {
 
   static final String PEERS = "overlay_peer_table";

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32;
 
-/** Unwraps and combines decrypted messages: compounds, checksums and compression (gossip sheet, 2.2). */
+/** Unwraps and combines decrypted messages: compounds, checksums and compression (docs/reference/gossip.md, 2.2). */
 public final class Envelopes {
 
   /** The maximum size in bytes of a datagram before encryption. */
@@ -213,9 +213,9 @@ public final class Envelopes {
   }
 
   /**
-   * Decompresses LZW as in GIF files, least significant bit first (gossip sheet, 2.3). Each code means a byte, or a piece of
-   * the output so far: that of an earlier code plus the byte after it. So a piece is stored as its start and length, and may be
-   * copied before its last byte is written.
+   * Decompresses LZW as in GIF files, least significant bit first (docs/reference/gossip.md, 2.3). Each code means a byte, or a
+   * piece of the output so far: that of an earlier code plus the byte after it. So a piece is stored as its start and length, and
+   * may be copied before its last byte is written.
    */
   static final class Lzw {
 

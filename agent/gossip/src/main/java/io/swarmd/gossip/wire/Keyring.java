@@ -14,7 +14,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts and decrypts messages (gossip sheet, 2.2).
+ * Encrypts and decrypts messages (docs/reference/gossip.md, 2.2).
  *
  * @param keys the first key encrypts
  * @param nonces a source of 12-byte nonces, which must not repeat

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 
-/** The messages of the membership protocol (gossip sheet, 2.3). Sequence numbers match answers to questions. */
+/** The messages of the membership protocol (docs/reference/gossip.md, 2.3). Sequence numbers match answers to questions. */
 public sealed interface Message {
 
   /**

@@ -74,7 +74,7 @@ public final class MessageWriter {
     return packer.raw(state.networks().toByteArray());
   }
 
-  /** Writes MessagePack as specified before 2013, when strings and bytes had the same format (gossip sheet, 2.3). */
+  /** Writes MessagePack as specified before 2013, when strings and bytes had the same format (docs/reference/gossip.md, 2.3). */
   static final class Packer {
 
     private static final int SMALL_MAP = 0x80;

@@ -1,6 +1,6 @@
 package io.swarmd.gossip.wire;
 
-/** The first byte of each message (gossip sheet, 2.3). */
+/** The first byte of each message (docs/reference/gossip.md, 2.3). */
 final class Type {
 
   static final int PING = 0;

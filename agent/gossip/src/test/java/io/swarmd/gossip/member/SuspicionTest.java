@@ -6,7 +6,7 @@ import io.swarmd.gossip.member.MemberStates.Suspicion;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The expected times are those of Engines (gossip sheet, 2.4). */
+/** The expected times are those of Engines (docs/reference/gossip.md, 2.4). */
 class SuspicionTest {
 
   @Test

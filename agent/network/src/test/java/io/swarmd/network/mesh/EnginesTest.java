@@ -21,7 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Published ports between a node that runs swarmd and Docker Engines, whose packets follow the gossip sheet, 6. */
+/** Published ports between a node that runs swarmd and Docker Engines, whose packets follow docs/reference/gossip.md, 6. */
 @Tag("longer")
 class EnginesTest extends MeshMachines {
 

@@ -25,7 +25,7 @@ import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 
-/** The CA of users who have logged in (teams sheet, 5.2). No node trusts it. */
+/** The CA of users who have logged in (docs/reference/teams/logins.md, 5.2). No node trusts it. */
 public final class UserAuthority {
 
   private static final Duration VALIDITY = Duration.ofHours(12);

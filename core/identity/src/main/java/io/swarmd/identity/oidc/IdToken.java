@@ -21,7 +21,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** A signed ID token (teams sheet, 5.1). Its methods throw {@code UNAUTHENTICATED} with the reason, and never quote the token. */
+/**
+ * A signed ID token (docs/reference/teams/logins.md, 5.1). Its methods throw {@code UNAUTHENTICATED} with the reason, and never
+ * quote the token.
+ */
 final class IdToken {
 
   static final ObjectMapper JSON = new ObjectMapper().enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An OpenID Connect provider, whose endpoints and keys are fetched on demand (teams sheet, 5.1). Methods block, and throw
- * statuses. Thread-safe.
+ * An OpenID Connect provider, whose endpoints and keys are fetched on demand (docs/reference/teams/logins.md, 5.1). Methods
+ * block, and throw statuses. Thread-safe.
  */
 public final class OpenIdProvider {
 

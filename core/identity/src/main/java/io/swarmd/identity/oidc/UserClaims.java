@@ -7,7 +7,7 @@ import io.swarmd.api.v1.User;
 import java.util.stream.Stream;
 
 /**
- * The claims about a user (teams sheet, 5.1). A claim in the ID token takes precedence over one from UserInfo.
+ * The claims about a user (docs/reference/teams/logins.md, 5.1). A claim in the ID token takes precedence over one from UserInfo.
  *
  * @param info the answer of UserInfo for the same subject; missing if it was not asked
  */

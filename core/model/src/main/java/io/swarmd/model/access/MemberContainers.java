@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Checks the fields that set a team member's container command and privileges (teams sheet, 3.2). */
+/** Checks the fields that set a team member's container command and privileges (docs/reference/teams/fields.md, 3.2). */
 final class MemberContainers {
 
   private static final ImageName MACHINE = ImageName.of("host");

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Checks a team member's mounts, volumes, secrets and configs (teams sheet, 3.2). */
+/** Checks a team member's mounts, volumes, secrets and configs (docs/reference/teams/fields.md, 3.2). */
 final class MemberData {
 
   private static final Pattern VOLUME_NAME = Pattern.compile("[\\w.*-]+");

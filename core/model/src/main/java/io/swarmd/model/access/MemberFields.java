@@ -29,8 +29,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Classifies every field of the specs that team members write (teams sheet, 3.2). An unlisted field is rejected. Fields are
- * identified by path, as a log {@code Driver} is not a secret {@code Driver}.
+ * Classifies every field of the specs that team members write (docs/reference/teams/fields.md, 3.2). An unlisted field is
+ * rejected. Fields are identified by path, as a log {@code Driver} is not a secret {@code Driver}.
  */
 final class MemberFields {
 

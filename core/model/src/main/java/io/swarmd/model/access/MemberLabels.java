@@ -18,7 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Checks which labels team members may set, of those that swarmd, Engines or ofelia act on (teams sheet, 3.3). */
+/**
+ * Checks which labels team members may set, of those that swarmd, Engines or ofelia act on (docs/reference/teams/fields.md, 3.3).
+ */
 final class MemberLabels {
 
   private static final String OF_ENGINES = "com.docker.swarm.";

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Checks a team member's networks, aliases and published ports (teams sheet, 3.2 and 3.4). */
+/** Checks a team member's networks, aliases and published ports (docs/reference/teams/fields.md, 3.2 and 3.4). */
 final class MemberNetworks {
 
   private static final Set<String> OPTIONS = Set.of("encrypted", NetworkTraits.ENCRYPTION, "com.docker.network.driver.mtu");

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether a team may use a spec (teams sheet, section 3). It checks the whole spec, never a diff, against the table in
- * {@link MemberFields}. The caller checks who owns the object. Pure.
+ * Decides whether a team may use a spec (docs/reference/teams/fields.md, section 3). It checks the whole spec, never a diff,
+ * against the table in {@link MemberFields}. The caller checks who owns the object. Pure.
  */
 public final class MemberRules {
 

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Warns of likely mistakes in a valid policy (teams sheet, 1.5). Pure. */
+/** Warns of likely mistakes in a valid policy (docs/reference/teams/policy.md, 1.5). Pure. */
 public final class PolicyRisks {
 
   /** Writing to one of these, or to a folder above it, makes a task root of its machine. */

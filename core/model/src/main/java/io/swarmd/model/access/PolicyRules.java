@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
-/** Checks a policy before it is stored (teams sheet, 1.4). Pure. */
+/** Checks a policy before it is stored (docs/reference/teams/policy.md, 1.4). Pure. */
 public final class PolicyRules {
 
   /** Every call of a user reads the lists, and the policy is one entry of the log. */

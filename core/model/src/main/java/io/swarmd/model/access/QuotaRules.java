@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 
 /**
- * Rejects members' services that can never fit their team's quota (teams sheet, 7.3). {@link MemberFields} rejects the fields and
- * labels that would lift a limit. Pure.
+ * Rejects members' services that can never fit their team's quota (docs/reference/teams/quotas.md, 7.3). {@link MemberFields}
+ * rejects the fields and labels that would lift a limit. Pure.
  */
 public final class QuotaRules {
 

@@ -11,7 +11,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The amount of a team's quota that tasks use (teams sheet, 7.1). Pure. */
+/** The amount of a team's quota that tasks use (docs/reference/teams/quotas.md, 7.1). Pure. */
 public record QuotaUse(long nanoCpus, long memoryBytes, long tasks) {
 
   public static final QuotaUse NONE = new QuotaUse(0, 0, 0);

@@ -7,7 +7,7 @@ import io.swarmd.model.node.NetworkCarrier;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Decides which nodes a team's tasks may run on (teams sheet, 7.2). Pure. */
+/** Decides which nodes a team's tasks may run on (docs/reference/teams/quotas.md, 7.2). Pure. */
 public final class TeamNodes {
 
   /** A process has the whole machine, so a team's tasks need containers. */

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The devices that a node reports in its engine labels (dispatch sheet, 5.10). A list that is absent is unknown, and so excludes
- * no task. A name that ends with {@code *} stands for all that begin like it.
+ * The devices that a node reports in its engine labels (docs/reference/dispatch/agent.md, 5.10). A list that is absent is
+ * unknown, and so excludes no task. A name that ends with {@code *} stands for all that begin like it.
  *
  * @param files paths below {@code /dev}
  * @param cdi names of CDI devices

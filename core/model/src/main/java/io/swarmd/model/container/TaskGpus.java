@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The GPUs assigned to a task (scheduling sheet, 2.9): its named generic resources of the kind {@code gpu}. */
+/** The GPUs assigned to a task (docs/reference/scheduling/nodes.md, 2.9): its named generic resources of the kind {@code gpu}. */
 public final class TaskGpus {
 
   public static final String KIND = "gpu";

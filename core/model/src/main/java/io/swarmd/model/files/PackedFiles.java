@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** Packs a folder into the data of one config or secret, and unpacks it (compose-files sheet, 10). */
+/** Packs a folder into the data of one config or secret, and unpacks it (docs/reference/compose-files/deploys.md, 10). */
 public final class PackedFiles {
 
   /** The label of services that lists the targets of their packed configs and secrets. */

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** The resource that says which images the leader has removed from nodes by itself (dispatch sheet, 13.6). Pure. */
+/**
+ * The resource that says which images the leader has removed from nodes by itself (docs/reference/dispatch/images.md, 13.6).
+ * Pure.
+ */
 public final class PruneRecord {
 
   /** On a node or the cluster, {@code false} keeps all images. */

@@ -6,7 +6,10 @@ import io.swarmd.api.v1.PastLogs;
 import io.swarmd.api.v1.TeamStack;
 import io.swarmd.model.service.Stack;
 
-/** Finds tasks by the names of their service and stack, also after managers have forgotten them (dispatch sheet, 7.16). Pure. */
+/**
+ * Finds tasks by the names of their service and stack, also after managers have forgotten them
+ * (docs/reference/dispatch/logs-and-engines.md, 7.16). Pure.
+ */
 public final class PastTasks {
 
   /** The label of a task that names the team which owned its service when the task was created. */

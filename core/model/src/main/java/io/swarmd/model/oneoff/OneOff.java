@@ -29,8 +29,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A one-off command is a temporary job with one task, made from the spec of another service (dispatch sheet, 12.9). Its
- * node starts it when a client has connected, and ends it when the client has gone. Pure.
+ * A one-off command is a temporary job with one task, made from the spec of another service
+ * (docs/reference/dispatch/connections.md, 12.9). Its node starts it when a client has connected, and ends it when the client has
+ * gone. Pure.
  */
 public final class OneOff {
 

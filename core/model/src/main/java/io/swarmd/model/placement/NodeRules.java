@@ -35,9 +35,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Answers whether a node can run a task (scheduling sheet, section 2). The scheduler, rebalancing, rollouts, start order and
- * warnings all ask here, so a new rule is one more constant. Only the scheduler adds what depends on the node's state and its
- * other tasks. The rules are in the order in which they are checked.
+ * Answers whether a node can run a task (docs/reference/scheduling/nodes.md, section 2). The scheduler, rebalancing, rollouts,
+ * start order and warnings all ask here, so a new rule is one more constant. Only the scheduler adds what depends on the node's
+ * state and its other tasks. The rules are in the order in which they are checked.
  */
 public enum NodeRules {
 

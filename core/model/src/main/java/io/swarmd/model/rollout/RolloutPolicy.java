@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The rollout settings from a service's labels (orchestration sheet, 23.1). Pure.
+ * The rollout settings from a service's labels (docs/reference/orchestration/rollouts.md, 23.1). Pure.
  *
  * @param canaries how many slots change first; empty for blue-green
  * @param promoteAfter empty if only users promote

@@ -9,8 +9,8 @@ import io.swarmd.model.service.UnversionedLabels;
 import io.swarmd.model.task.Slot;
 
 /**
- * Decides which version each slot of a service should run (orchestration sheet, 23.2). It returns the service as if it had only
- * that version and that task set, so that the usual rules apply. Never store the result. Pure.
+ * Decides which version each slot of a service should run (docs/reference/orchestration/rollouts.md, 23.2). It returns the
+ * service as if it had only that version and that task set, so that the usual rules apply. Never store the result. Pure.
  */
 public final class SlotVersions {
 

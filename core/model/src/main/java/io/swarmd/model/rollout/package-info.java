@@ -1,2 +1,2 @@
-/** Rollouts: canaries and blue-green (orchestration sheet, section 23). */
+/** Rollouts: canaries and blue-green (docs/reference/orchestration/rollouts.md, section 23). */
 package io.swarmd.model.rollout;

@@ -15,7 +15,10 @@ import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.util.List;
 
-/** The service whose tasks are the doors: HAProxy, which the agent of its node starts and configures (routes sheet, 2). Pure. */
+/**
+ * The service whose tasks are the doors: HAProxy, which the agent of its node starts and configures (docs/reference/routes.md,
+ * 2). Pure.
+ */
 public final class Door {
 
   public static final String NAME = "swarmd-door";

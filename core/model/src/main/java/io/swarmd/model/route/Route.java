@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One route of the label {@code swarmd.route}: {@code HOST[:PORT][/PATH] [OPTION...]} (routes sheet, 1). Its texts are written to
- * HAProxy's socket, so they have only letters, digits and {@code .-_/*~}. Pure.
+ * One route of the label {@code swarmd.route}: {@code HOST[:PORT][/PATH] [OPTION...]} (docs/reference/routes.md, 1). Its texts
+ * are written to HAProxy's socket, so they have only letters, digits and {@code .-_/*~}. Pure.
  *
  * @param port of the tasks; 0 for the usual one
  * @param path empty, or with a slash at its start and none at its end

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads the routes of a service from Traefik's labels (routes sheet, 5). What it does not understand may be what protects the
- * service, also from another of its routers. So it takes all routers or none. Pure.
+ * Reads the routes of a service from Traefik's labels (docs/reference/routes.md, 5). What it does not understand may be what
+ * protects the service, also from another of its routers. So it takes all routers or none. Pure.
  */
 public final class TraefikLabels {
 

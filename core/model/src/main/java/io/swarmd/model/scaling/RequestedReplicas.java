@@ -11,7 +11,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Interprets the replica count that a client sends, so that deploys do not undo scaling (orchestration sheet, 22.3). Pure.
+ * Interprets the replica count that a client sends, so that deploys do not undo scaling (docs/reference/orchestration/scaling.md,
+ * 22.3). Pure.
  *
  * @param spec the client's, with the count that it means. Bounds are not applied yet: a change of them alone stays no update.
  * @param count what the service gets; of no meaning without a status

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The autoscaling settings from a service's labels (orchestration sheet, 22.1): ours, or those of docker-swarm-autoscaler.
+ * The autoscaling settings from a service's labels (docs/reference/orchestration/scaling.md, 22.1): ours, or those of
+ * docker-swarm-autoscaler.
  *
  * @param targets at least one
  * @param ofHelper whether docker-swarm-autoscaler may be running too

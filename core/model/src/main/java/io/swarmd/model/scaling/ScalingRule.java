@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Decides how many tasks a service needs for its load (orchestration sheet, 22.2). Pure. */
+/** Decides how many tasks a service needs for its load (docs/reference/orchestration/scaling.md, 22.2). Pure. */
 public final class ScalingRule {
 
   /** From one decision to the next. */

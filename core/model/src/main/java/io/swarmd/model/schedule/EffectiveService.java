@@ -20,7 +20,8 @@ import io.swarmd.model.startorder.StartOrder;
 
 /**
  * The service as its tasks should run it now. It differs from the spec while the service is stopped, or if it has a schedule:
- * then it is a job with the settings that its last run began with (orchestration sheet, section 21). Pure.
+ * then it is a job with the settings that its last run began with (docs/reference/orchestration/nodes-order-and-schedules.md,
+ * section 21). Pure.
  */
 public final class EffectiveService {
 

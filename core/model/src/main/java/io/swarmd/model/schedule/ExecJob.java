@@ -21,8 +21,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A scheduled command that runs in one task of a service, from the labels {@code ofelia.job-exec.*} (orchestration sheet, 21.5).
- * Pure.
+ * A scheduled command that runs in one task of a service, from the labels {@code ofelia.job-exec.*}
+ * (docs/reference/orchestration/nodes-order-and-schedules.md, 21.5). Pure.
  *
  * @param command has no user if the labels name none
  * @param noOverlap whether a run is skipped while the last one is still running

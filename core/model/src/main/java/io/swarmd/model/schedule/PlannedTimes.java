@@ -7,7 +7,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Computes which time of a schedule is due, from its stored state (orchestration sheet, 21.1). Pure.
+ * Computes which time of a schedule is due, from its stored state (docs/reference/orchestration/nodes-order-and-schedules.md,
+ * 21.1). Pure.
  *
  * @param noted what to store before a run begins; with that, the due time is never due again
  * @param due the time to run now

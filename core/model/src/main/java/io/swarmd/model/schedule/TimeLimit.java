@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How long a run of a job may take, with all its tasks and attempts (orchestration sheet, 7.5). Pure.
+ * How long a run of a job may take, with all its tasks and attempts (docs/reference/orchestration/services.md, 7.5). Pure.
  *
  * @param text as the label has it
  */

@@ -1,2 +1,2 @@
-/** Services that wait for others before they start (orchestration sheet, section 20). */
+/** Services that wait for others before they start (docs/reference/orchestration/nodes-order-and-schedules.md, section 20). */
 package io.swarmd.model.startorder;

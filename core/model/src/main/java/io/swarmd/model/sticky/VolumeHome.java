@@ -13,7 +13,7 @@ import java.util.zip.CRC32;
 
 /**
  * The node that has a local volume or a data folder. It goes by the name, so it outlives services, and all that mount the volume
- * share it (orchestration sheet, 24.8). The values are the labels of a resource. Pure.
+ * share it (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.8). The values are the labels of a resource. Pure.
  *
  * @param name as {@link VolumeNames} gives it
  * @param movesTo the node that the volume is to be copied to while its own is drained; else empty

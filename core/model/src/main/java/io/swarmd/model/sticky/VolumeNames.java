@@ -21,8 +21,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * The names by which mounts find their homes (orchestration sheet, 24.8). A volume has its own. A folder has {@code STACK:PATH},
- * so that it binds no other stack that mounts the same path. Pure.
+ * The names by which mounts find their homes (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.8). A volume has
+ * its own. A folder has {@code STACK:PATH}, so that it binds no other stack that mounts the same path. Pure.
  */
 public final class VolumeNames {
 

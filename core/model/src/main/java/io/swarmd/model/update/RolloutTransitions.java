@@ -10,8 +10,8 @@ import io.swarmd.model.schedule.EffectiveService;
 import java.util.Optional;
 
 /**
- * Starts and ends canary and blue-green rollouts (orchestration sheet, 23.3 and 23.5). Each method takes the change that an
- * ordinary service would get, and adds the rollout's part. Pure.
+ * Starts and ends canary and blue-green rollouts (docs/reference/orchestration/rollouts.md, 23.3 and 23.5). Each method takes the
+ * change that an ordinary service would get, and adds the rollout's part. Pure.
  */
 public final class RolloutTransitions {
 

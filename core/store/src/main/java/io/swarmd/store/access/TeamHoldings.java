@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Limits what a team's objects take of the managers' memory and of the address pool (teams sheet, 7.4). Pure. */
+/**
+ * Limits what a team's objects take of the managers' memory and of the address pool (docs/reference/teams/quotas.md, 7.4). Pure.
+ */
 public final class TeamHoldings {
 
   private static final long USUAL_BYTES = 64L << 20;

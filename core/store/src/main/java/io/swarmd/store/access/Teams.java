@@ -24,7 +24,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Finds the team that owns a task, the nodes that it may run on, and the quota usage of teams (teams sheet, section 7). Pure. */
+/**
+ * Finds the team that owns a task, the nodes that it may run on, and the quota usage of teams (docs/reference/teams/quotas.md,
+ * section 7). Pure.
+ */
 public final class Teams {
 
   /** Only a cache for parsing: results depend on the state alone. */

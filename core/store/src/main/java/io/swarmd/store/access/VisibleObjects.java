@@ -38,8 +38,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A view of the store for one caller (teams sheet, 2.2): hidden objects are absent, and other teams' objects come without their
- * contents. Immutable if the state is.
+ * A view of the store for one caller (docs/reference/teams/calls.md, 2.2): hidden objects are absent, and other teams' objects
+ * come without their contents. Immutable if the state is.
  */
 public final class VisibleObjects implements StoreView {
 

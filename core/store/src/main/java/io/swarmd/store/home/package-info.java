@@ -1,2 +1,2 @@
-/** Looks up where the data of tasks is (orchestration sheet, section 24). */
+/** Looks up where the data of tasks is (docs/reference/orchestration/sticky-slots-and-volume-homes.md, section 24). */
 package io.swarmd.store.home;

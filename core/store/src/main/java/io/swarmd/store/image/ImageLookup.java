@@ -5,7 +5,10 @@ import io.swarmd.api.v1.ResolvedImage;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks nodes and registries about the image of a service (dispatch sheet, 13.8). Calls end within seconds, and never fail. */
+/**
+ * Asks nodes and registries about the image of a service (docs/reference/dispatch/images.md, 13.8). Calls end within seconds, and
+ * never fail.
+ */
 public interface ImageLookup {
 
   /** For managers that cannot call nodes. */

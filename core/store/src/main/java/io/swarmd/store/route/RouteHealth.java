@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Says for each route whether it works. A problem is followed by what to do (routes sheet, 6). Pure. */
+/** Says for each route whether it works. A problem is followed by what to do (docs/reference/routes.md, 6). Pure. */
 public final class RouteHealth {
 
   /** Begins the problem of a route that doors do not have. */

@@ -35,8 +35,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * All routes of a swarm, and why some are not served (routes sheet, 1.2). The control API refuses a change by the same rules, but
- * a rollback, a policy or Traefik's labels can still bring such a route. Reads only services that have routes. Pure.
+ * All routes of a swarm, and why some are not served (docs/reference/routes.md, 1.2). The control API refuses a change by the
+ * same rules, but a rollback, a policy or Traefik's labels can still bring such a route. Reads only services that have routes.
+ * Pure.
  */
 public final class RouteTable {
 

@@ -15,8 +15,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Gives a door an address in each network that has a route, while the door runs (routes sheet, 2.3). These networks are not in
- * its spec: each new stack would then replace the door, and the door would keep {@code stack rm} from removing a network.
+ * Gives a door an address in each network that has a route, while the door runs (docs/reference/routes.md, 2.3). These networks
+ * are not in its spec: each new stack would then replace the door, and the door would keep {@code stack rm} from removing a
+ * network.
  */
 public final class DoorRule {
 

@@ -37,8 +37,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Rotates secrets and configs whose data has changed (orchestration sheet, section 19). A change leaves the old version as an
- * object. This loop replaces it in services and volumes, and deletes it once nothing uses it.
+ * Rotates secrets and configs whose data has changed (docs/reference/orchestration/nodes-order-and-schedules.md, section 19). A
+ * change leaves the old version as an object. This loop replaces it in services and volumes, and deletes it once nothing uses it.
  */
 public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRotation.Key> {
 
@@ -238,7 +238,7 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
           .map(changed -> SpecChange.byManagers(service, changed));
     }
 
-    /** A team's object gets new data only from objects that the team owns or may use (teams sheet, 2.3). */
+    /** A team's object gets new data only from objects that the team owns or may use (docs/reference/teams/calls.md, 2.3). */
     private static Predicate<Message> usableBy(Annotations user, StoreView view) {
       Optional<Policy> policy = view.get(Table.RESOURCE, Policy.ID).map(Policy::of);
       Optional<Team> team = policy.flatMap(rules -> rules.ownerOf(user));

@@ -1,2 +1,2 @@
-/** Rotates secrets and configs whose data has changed (orchestration sheet, section 19). */
+/** Rotates secrets and configs whose data has changed (docs/reference/orchestration/nodes-order-and-schedules.md, section 19). */
 package io.swarmd.orchestrator.dependency;

@@ -1,2 +1,2 @@
-/** Runs doors while the swarm has routes (routes sheet, 2). */
+/** Runs doors while the swarm has routes (docs/reference/routes.md, 2). */
 package io.swarmd.orchestrator.door;

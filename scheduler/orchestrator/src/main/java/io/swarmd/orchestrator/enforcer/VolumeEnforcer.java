@@ -11,7 +11,10 @@ import io.swarmd.store.Unit;
 import io.swarmd.store.control.Reconciler;
 import java.time.Instant;
 
-/** Rejects the tasks that use a drained cluster volume (orchestration sheet, 14). The keys are volume ids. */
+/**
+ * Rejects the tasks that use a drained cluster volume (docs/reference/orchestration/nodes-order-and-schedules.md, 14). The keys
+ * are volume ids.
+ */
 public final class VolumeEnforcer extends Reconciler<String> {
 
   private static final String ERROR = "attached to volume which is being drained";

@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes old images from nodes whose disks are nearly full (dispatch sheet, 13.6). It has one key, since what one node loses
- * decides what another has to keep.
+ * Removes old images from nodes whose disks are nearly full (docs/reference/dispatch/images.md, 13.6). It has one key, since what
+ * one node loses decides what another has to keep.
  *
  * <p>A round lists the images of all nodes, stores its choice, and only then has the nodes remove. That write names the version
  * of the record from before the lists. So no round, also of another leader, counts on a copy that is about to go.

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Chooses the images that go from full nodes (dispatch sheet, 13.6). Pure. */
+/** Chooses the images that go from full nodes (docs/reference/dispatch/images.md, 13.6). Pure. */
 final class PruneChoice {
 
   /** They are stored in one object. The rest goes in the next round. */

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Removes the jobs of one-off commands whose clients did not (dispatch sheet, 12.9). The node ends the task of a client that has
- * gone, so this loop needs to know only the task. Its keys are the ids of services.
+ * Removes the jobs of one-off commands whose clients did not (docs/reference/dispatch/connections.md, 12.9). The node ends the
+ * task of a client that has gone, so this loop needs to know only the task. Its keys are the ids of services.
  */
 public final class AbandonedOneOffs extends Reconciler<String> {
 

@@ -32,8 +32,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Drives canary and blue-green rollouts (orchestration sheet, 23.4): chooses canaries, writes the update status, promotes after a
- * delay, rolls back after a failure, and removes old task sets. The orchestrator creates the tasks. The keys are service ids.
+ * Drives canary and blue-green rollouts (docs/reference/orchestration/rollouts.md, 23.4): chooses canaries, writes the update
+ * status, promotes after a delay, rolls back after a failure, and removes old task sets. The orchestrator creates the tasks. The
+ * keys are service ids.
  *
  * <p>Delays are tracked in memory only. Loops restart when the clock is set, so a clock change never shortens a delay.
  */

@@ -26,7 +26,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Applies the usual service plans to each group of slots that has its own version (orchestration sheet, 23.2). Pure. */
+/**
+ * Applies the usual service plans to each group of slots that has its own version (docs/reference/orchestration/rollouts.md,
+ * 23.2). Pure.
+ */
 public final class TaskSetPlans {
 
   /** Plans these tasks as if they were all of the service's tasks. */

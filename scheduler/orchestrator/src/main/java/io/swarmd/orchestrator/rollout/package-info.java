@@ -1,2 +1,2 @@
-/** Canary and blue-green rollouts (orchestration sheet, section 23). */
+/** Canary and blue-green rollouts (docs/reference/orchestration/rollouts.md, section 23). */
 package io.swarmd.orchestrator.rollout;

@@ -37,8 +37,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Sets the replica count of autoscaled services (orchestration sheet, 22.4). This is not an update: nothing else in the service
- * changes, and the orchestrator creates and removes the tasks. The keys are service ids.
+ * Sets the replica count of autoscaled services (docs/reference/orchestration/scaling.md, 22.4). This is not an update: nothing
+ * else in the service changes, and the orchestrator creates and removes the tasks. The keys are service ids.
  */
 public final class Scaler extends Reconciler<String> {
 

@@ -39,8 +39,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Runs the commands of ofelia's labels, each in one task of its service (orchestration sheet, 21.5). The keys are ids of
- * services.
+ * Runs the commands of ofelia's labels, each in one task of its service
+ * (docs/reference/orchestration/nodes-order-and-schedules.md, 21.5). The keys are ids of services.
  *
  * <p>A command is sent only after this loop's own write of the planned time is known to be committed. That write names the
  * version it was decided on, so no two leaders get that answer for one time.

@@ -23,8 +23,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Marks the runs of jobs that exceed their time limit (orchestration sheet, 7.5). The orchestrator then stops their tasks. The
- * keys are ids of services.
+ * Marks the runs of jobs that exceed their time limit (docs/reference/orchestration/services.md, 7.5). The orchestrator then
+ * stops their tasks. The keys are ids of services.
  */
 public final class TimeLimits extends Reconciler<String> {
 

@@ -18,7 +18,10 @@ import io.swarmd.store.Unit;
 import java.time.Instant;
 import java.util.List;
 
-/** Restarts a service after one of its dependencies was updated, if its label requests that (orchestration sheet, 20.4). Pure. */
+/**
+ * Restarts a service after one of its dependencies was updated, if its label requests that
+ * (docs/reference/orchestration/nodes-order-and-schedules.md, 20.4). Pure.
+ */
 public final class DependentRestarts {
 
   private DependentRestarts() {}

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Decides whether a service's dependencies are ready (orchestration sheet, 20.2). Pure. */
+/** Decides whether a service's dependencies are ready (docs/reference/orchestration/nodes-order-and-schedules.md, 20.2). Pure. */
 public final class Readiness {
 
   private static final int LONGEST_REASON = 200;

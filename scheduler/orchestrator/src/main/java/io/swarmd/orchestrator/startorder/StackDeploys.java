@@ -22,8 +22,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Notices that a stack is being deployed (orchestration sheet, 20.1). {@code docker stack deploy} writes every service, in an
- * order of chance. A service that comes before one that it waits for would take the last version of that one for ready.
+ * Notices that a stack is being deployed (docs/reference/orchestration/nodes-order-and-schedules.md, 20.1). {@code docker stack
+ * deploy} writes every service, in an order of chance. A service that comes before one that it waits for would take the last
+ * version of that one for ready.
  */
 final class StackDeploys {
 

@@ -22,8 +22,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Lets a service start once its dependencies are ready, and writes to its tasks what they wait for (orchestration sheet, section
- * 20). The orchestrator holds the tasks back while the service is marked. The keys are service ids.
+ * Lets a service start once its dependencies are ready, and writes to its tasks what they wait for
+ * (docs/reference/orchestration/nodes-order-and-schedules.md, section 20). The orchestrator holds the tasks back while the
+ * service is marked. The keys are service ids.
  */
 public final class StartGate extends Reconciler<String> {
 

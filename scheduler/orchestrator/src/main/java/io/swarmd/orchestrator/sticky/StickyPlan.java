@@ -32,7 +32,7 @@ public final class StickyPlan {
     return SlotHome.of(view.byIdPrefix(Table.RESOURCE, SlotHome.prefix(serviceId)));
   }
 
-  /** As {@link ReplicatedPlan#of}, by orchestration sheet, 24.2.5. */
+  /** As {@link ReplicatedPlan#of}, by docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.2.5. */
   public static ReplicatedPlan of(long replicas, Collection<Task> tasks, UnaryOperator<List<Task>> updatable,
       List<SlotHome> homes) {
     Map<Long, List<Task>> slots = tasks.stream().collect(Collectors.groupingBy(Task::getSlot, TreeMap::new, Collectors.toList()));
@@ -57,7 +57,7 @@ public final class StickyPlan {
 
   /**
    * Whether the change leaves a slot with data without a task that should run. Other loops do not end such tasks, but ask them to
-   * stop (orchestration sheet, 24.3.3).
+   * stop (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.3.3).
    */
   public static boolean empties(Task task, Change<?> change, StoreView view) {
     return !TaskStates.wanted(task) && change instanceof Change.Updated<?> updated && updated.old() instanceof Task old

@@ -1,2 +1,2 @@
-/** Maintains the home nodes of sticky slots (orchestration sheet, 24.2 and 24.4). */
+/** Maintains the home nodes of sticky slots (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.2 and 24.4). */
 package io.swarmd.orchestrator.sticky;

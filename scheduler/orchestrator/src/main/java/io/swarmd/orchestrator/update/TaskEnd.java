@@ -10,7 +10,7 @@ import io.swarmd.orchestrator.enforcer.Rejection;
 import io.swarmd.orchestrator.slot.Slots;
 import io.swarmd.store.StoreView;
 
-/** Decides whether a task of an update failed because of the new version (orchestration sheet, 10.3). */
+/** Decides whether a task of an update failed because of the new version (docs/reference/orchestration/services.md, 10.3). */
 public final class TaskEnd {
 
   /** The error of a Docker Engine when a task changes while the Engine prepares it. */

@@ -194,8 +194,8 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
 
   /**
    * The final slots of a job, computed from the tasks of its current iteration. A slot has no attempts left if its task failed
-   * and was shut down without a replacement, as the leader does both in one step (orchestration sheet, 7.1 and 9.1). For global
-   * jobs only tasks that failed themselves count, as tasks of removed nodes are not replaced.
+   * and was shut down without a replacement, as the leader does both in one step (docs/reference/orchestration/services.md, 7.1
+   * and 9.1). For global jobs only tasks that failed themselves count, as tasks of removed nodes are not replaced.
    *
    * @param completed the number of slots with a completed task
    * @param last the last failed task of each slot without attempts left, by slot

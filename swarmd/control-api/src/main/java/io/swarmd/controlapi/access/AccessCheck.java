@@ -35,9 +35,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Enforces the access policy for every call of a user, on the manager that answers it (teams sheet, 2.1 and 2.5). A call needs
- * the {@link RequiredRole} of its method for as long as it lasts. Calls of nodes and of the machine's owner pass untouched.
- * Thread-safe.
+ * Enforces the access policy for every call of a user, on the manager that answers it (docs/reference/teams/calls.md, 2.1 and
+ * 2.5). A call needs the {@link RequiredRole} of its method for as long as it lasts. Calls of nodes and of the machine's owner
+ * pass untouched. Thread-safe.
  */
 public final class AccessCheck implements ServerInterceptor {
 

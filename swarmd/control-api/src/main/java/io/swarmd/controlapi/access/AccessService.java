@@ -39,7 +39,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
-/** Checks, stores and shows the access policy (teams sheet, section 1). */
+/** Checks, stores and shows the access policy (docs/reference/teams/policy.md, section 1). */
 public final class AccessService extends AccessGrpc.AccessImplBase {
 
   /** Limit of faults, and of services, that one answer names. */

@@ -44,7 +44,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Runs the calls of a deploy in a {@link DryRun}, and records each result (teams sheet, 1.7). For one request. */
+/**
+ * Runs the calls of a deploy in a {@link DryRun}, and records each result (docs/reference/teams/policy.md, 1.7). For one request.
+ */
 final class DryRunDeployment {
 
   private final Environment environment;

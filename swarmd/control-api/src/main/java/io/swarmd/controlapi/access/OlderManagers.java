@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds managers that would drop the user of a call, and so lift every limit (teams sheet, 1.6). This is stricter than the
- * store's upgrade gate: a manager that has not reported yet counts, and so does one that was downgraded.
+ * Finds managers that would drop the user of a call, and so lift every limit (docs/reference/teams/policy.md, 1.6). This is
+ * stricter than the store's upgrade gate: a manager that has not reported yet counts, and so does one that was downgraded.
  */
 final class OlderManagers {
 

@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The role that each gRPC method requires (teams sheet, 2.1). An unlisted method is for admins. A method that is open to other
- * roles must filter its own results, through {@code Calls} or {@code VisibleObjects}.
+ * The role that each gRPC method requires (docs/reference/teams/calls.md, 2.1). An unlisted method is for admins. A method that
+ * is open to other roles must filter its own results, through {@code Calls} or {@code VisibleObjects}.
  */
 public enum RequiredRole {
 

@@ -17,7 +17,7 @@ import io.swarmd.store.access.Teams;
 import io.swarmd.store.access.VisibleObjects;
 import java.util.List;
 
-/** Decides which tasks a team member may read the logs of, or connect to (teams sheet, 2.5). Pure. */
+/** Decides which tasks a team member may read the logs of, or connect to (docs/reference/teams/calls.md, 2.5). Pure. */
 final class TaskTargets {
 
   private final User user;

@@ -43,8 +43,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The transaction of a caller who is no admin (teams sheet, 2.3). It hides what the caller may not see, and checks each object
- * before and after a write, so no call has to. A rejection rolls back everything.
+ * The transaction of a caller who is no admin (docs/reference/teams/calls.md, 2.3). It hides what the caller may not see, and
+ * checks each object before and after a write, so no call has to. A rejection rolls back everything.
  */
 final class CheckedTransaction implements Transaction {
 

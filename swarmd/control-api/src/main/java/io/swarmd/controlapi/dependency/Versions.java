@@ -15,8 +15,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The versions of a secret or config whose data has changed (control sheet, section 10): the current one, and old ones with the
- * same name, which are kept for services and tasks that refer to them by id.
+ * The versions of a secret or config whose data has changed (docs/reference/control/api.md, section 10): the current one, and old
+ * ones with the same name, which are kept for services and tasks that refer to them by id.
  *
  * @param formers finds former objects by name
  * @param users finds services by the id of an object that they use

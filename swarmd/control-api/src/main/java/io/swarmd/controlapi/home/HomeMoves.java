@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Decides where the volumes of a drained node go (orchestration sheet, 24.9). Pure. */
+/** Decides where the volumes of a drained node go (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.9). Pure. */
 final class HomeMoves {
 
   private HomeMoves() {}

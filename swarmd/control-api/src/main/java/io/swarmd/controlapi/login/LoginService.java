@@ -42,7 +42,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Checks ID tokens against the policy's provider, and signs and checks the certificates of logins (teams sheet, section 5). */
+/**
+ * Checks ID tokens against the policy's provider, and signs and checks the certificates of logins
+ * (docs/reference/teams/logins.md, section 5).
+ */
 public final class LoginService extends LoginGrpc.LoginImplBase {
 
   private static final int MOST_BYTES_OF_USER = 4096;

@@ -27,8 +27,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Refuses changes after which a route would not be served (routes sheet, 1.2). The checks run in the transaction, so of two
- * callers only one gets a name. Only what a change adds counts, so that a service can always be mended.
+ * Refuses changes after which a route would not be served (docs/reference/routes.md, 1.2). The checks run in the transaction, so
+ * of two callers only one gets a name. Only what a change adds counts, so that a service can always be mended.
  */
 public final class RouteUse {
 

@@ -45,7 +45,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 
-/** The calls for routes (routes sheet, 6). Members see the routes of their services. */
+/** The calls for routes (docs/reference/routes.md, 6). Members see the routes of their services. */
 public final class RoutesService extends RoutesGrpc.RoutesImplBase {
 
   private static final int LAST_PORT = 65_535;

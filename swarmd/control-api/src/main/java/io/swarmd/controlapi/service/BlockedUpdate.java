@@ -12,7 +12,9 @@ import io.swarmd.store.image.ImageLookup;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Pauses or rolls back an update whose image is missing, before it stops a task (dispatch sheet, 13.8). Pure. */
+/**
+ * Pauses or rolls back an update whose image is missing, before it stops a task (docs/reference/dispatch/images.md, 13.8). Pure.
+ */
 final class BlockedUpdate {
 
   private BlockedUpdate() {}

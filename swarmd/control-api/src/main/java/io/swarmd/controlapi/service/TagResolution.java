@@ -24,7 +24,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Decides when a create or an update resolves its tag, and when it checks that the image exists (dispatch sheet, 13.8). */
+/**
+ * Decides when a create or an update resolves its tag, and when it checks that the image exists
+ * (docs/reference/dispatch/images.md, 13.8).
+ */
 final class TagResolution {
 
   private static final ImageName HOST = ImageName.of("host");

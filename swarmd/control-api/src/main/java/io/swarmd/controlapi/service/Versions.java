@@ -19,7 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Stores the previous versions of services, and finds the target of a rollback (control sheet, 7.6). */
+/** Stores the previous versions of services, and finds the target of a rollback (docs/reference/control/api.md, 7.6). */
 final class Versions {
 
   private Versions() {}

@@ -35,8 +35,8 @@ import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.thread.Scheduler;
 
 /**
- * Authorizes every request to the Docker API (teams sheet, 4.2). Only admins' requests and pings are passed on. All others are
- * answered here, by handlers that cannot reach this node's Engine.
+ * Authorizes every request to the Docker API (docs/reference/teams/docker-api.md, 4.2). Only admins' requests and pings are
+ * passed on. All others are answered here, by handlers that cannot reach this node's Engine.
  */
 public final class AccessCheck extends Handler.Abstract {
 

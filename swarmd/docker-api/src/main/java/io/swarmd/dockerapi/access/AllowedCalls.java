@@ -4,7 +4,10 @@ import io.swarmd.model.access.Rights;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Lists the calls that non-admins may make; all others are rejected (teams sheet, 4.2). Managers check the objects. Pure. */
+/**
+ * Lists the calls that non-admins may make; all others are rejected (docs/reference/teams/docker-api.md, 4.2). Managers check the
+ * objects. Pure.
+ */
 final class AllowedCalls {
 
   /** The least role that a call needs. */

@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
 
-/** Authenticates the sender of a request, and finds its permissions (teams sheet, 4.1). Thread-safe. */
+/** Authenticates the sender of a request, and finds its permissions (docs/reference/teams/docker-api.md, 4.1). Thread-safe. */
 final class Callers {
 
   private static final String BEARER = "Bearer ";

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's cached view of the access policy (teams sheet, 4.3). A manager watches the policy, so that requests need no extra
- * call in a cluster without one. Thread-safe.
+ * This node's cached view of the access policy (docs/reference/teams/docker-api.md, 4.3). A manager watches the policy, so that
+ * requests need no extra call in a cluster without one. Thread-safe.
  */
 public final class KnownPolicy implements AutoCloseable {
 

@@ -1,2 +1,2 @@
-/** Authenticates and authorizes callers of the Docker API (teams sheet, section 4). */
+/** Authenticates and authorizes callers of the Docker API (docs/reference/teams/docker-api.md, section 4). */
 package io.swarmd.dockerapi.access;

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 
 /**
  * A machine that runs two nodes: a Docker Engine that joined as a worker, and a manager without tasks. Users see them as one
- * node, with the id of the Engine, since tasks refer to that (engine sheet, 5.2.1).
+ * node, with the id of the Engine, since tasks refer to that (docs/reference/engine/objects.md, 5.2.1).
  *
  * @param manager may be a worker after a demotion, and can be promoted again
  */

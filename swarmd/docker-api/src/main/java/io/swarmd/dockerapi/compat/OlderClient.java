@@ -12,8 +12,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * Translates between an old client and an Engine that rejects the client's version: requests so that the Engine does what the
- * client means, answers so that they contain the old fields (engine sheet, 1.5). Requests use the oldest version that the Engine
- * accepts, as it is closest to the client's.
+ * client means, answers so that they contain the old fields (docs/reference/engine/calls-and-errors.md, 1.5). Requests use the
+ * oldest version that the Engine accepts, as it is closest to the client's.
  */
 public final class OlderClient {
 

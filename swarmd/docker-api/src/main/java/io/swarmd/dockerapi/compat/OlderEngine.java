@@ -14,8 +14,9 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Translates requests of newer clients for an older Engine, or rejects them if the Engine would do something else (engine sheet,
- * 1.4). Not covered are requests that an old Engine rejects by itself, and new fields in answers.
+ * Translates requests of newer clients for an older Engine, or rejects them if the Engine would do something else
+ * (docs/reference/engine/calls-and-errors.md, 1.4). Not covered are requests that an old Engine rejects by itself, and new fields
+ * in answers.
  */
 public final class OlderEngine {
 

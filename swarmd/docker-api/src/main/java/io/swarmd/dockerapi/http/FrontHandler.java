@@ -169,7 +169,7 @@ public final class FrontHandler extends Handler.Abstract {
     }
   }
 
-  /** Reads JSON bodies up to a limit (engine sheet, 1.1 rules 11 and 12). */
+  /** Reads JSON bodies up to a limit (docs/reference/engine/calls-and-errors.md, 1.1 rules 11 and 12). */
   static final class Body {
 
     /** Limit in bytes; the largest config that a manager accepts is smaller. */

@@ -19,8 +19,9 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 
 /**
- * The user of a request (teams sheet, 4.1). One of the first handlers finds out who it is and {@linkplain #set sets} it.
- * Routes and their streams then have it as {@link CallingUser#current()}, where {@code Managers.forUsers()} reads it.
+ * The user of a request (docs/reference/teams/docker-api.md, 4.1). One of the first handlers finds out who it is and {@linkplain
+ * #set sets} it. Routes and their streams then have it as {@link CallingUser#current()}, where {@code Managers.forUsers()} reads
+ * it.
  */
 public final class RequestUser {
 

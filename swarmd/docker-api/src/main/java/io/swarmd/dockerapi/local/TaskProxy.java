@@ -43,7 +43,7 @@ import org.eclipse.jetty.util.Callback;
 
 /**
  * Forwards requests about a container to the Engine of another node, if the container belongs to a task there and this node's own
- * Engine does not know it (engine sheet, section 13).
+ * Engine does not know it (docs/reference/engine/docker-commands.md, section 13).
  */
 public final class TaskProxy extends Handler.Abstract {
 

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Filters the Engine's responses for the viewer socket (teams sheet, 4.5). Fields are listed by name, so a field of a later
- * Engine is hidden until it is listed here. Pure, but it changes the JSON that it gets.
+ * Filters the Engine's responses for the viewer socket (docs/reference/teams/docker-api.md, 4.5). Fields are listed by name, so a
+ * field of a later Engine is hidden until it is listed here. Pure, but it changes the JSON that it gets.
  */
 final class ViewerFields {
 

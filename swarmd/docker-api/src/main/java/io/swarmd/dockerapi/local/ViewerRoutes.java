@@ -11,7 +11,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 
-/** The routes for this node's containers and images on the viewer socket (teams sheet, 4.5). Nothing is relayed unread. */
+/**
+ * The routes for this node's containers and images on the viewer socket (docs/reference/teams/docker-api.md, 4.5). Nothing is
+ * relayed unread.
+ */
 public final class ViewerRoutes {
 
   private final LocalEngine engine;

@@ -41,8 +41,8 @@ import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Proxies gRPC calls to the control socket on behalf of the request's user (teams sheet, 5.4). Each call is a request of its own,
- * so it is authenticated like any other. Only its messages are passed on. The managers check the rights.
+ * Proxies gRPC calls to the control socket on behalf of the request's user (docs/reference/teams/logins.md, 5.4). Each call is a
+ * request of its own, so it is authenticated like any other. Only its messages are passed on. The managers check the rights.
  */
 public final class CallGateway {
 

@@ -25,7 +25,7 @@ import io.swarmd.model.volume.ShownVolume;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** JSON of cluster volumes (engine sheet, 5.10): like local volumes, with one more member. */
+/** JSON of cluster volumes (docs/reference/engine/objects.md, 5.10): like local volumes, with one more member. */
 public final class VolumeShapes {
 
   private static final String CLUSTER_SPEC = "ClusterVolumeSpec";

@@ -29,8 +29,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Routes of volumes: those of this node's Engine, and the cluster's since 1.42 (engine sheet, section 5.10). A local volume hides
- * a cluster volume of the same name.
+ * Routes of volumes: those of this node's Engine, and the cluster's since 1.42 (docs/reference/engine/objects.md, section 5.10).
+ * A local volume hides a cluster volume of the same name.
  */
 public final class Volumes {
 

@@ -47,7 +47,7 @@ final class BlockedTasks {
 
   /**
    * Whether a network is missing or full, or another service uses a requested port. A task of an earlier version waits for the
-   * networks of its service, too (scheduling sheet, 3.2).
+   * networks of its service, too (docs/reference/scheduling/networks.md, 3.2).
    */
   private static boolean nothingToGive(StoreView view, OwnedResources claims, Service service, Task task) {
     return Stream.of(task.getSpec(), service.getSpec().getTask()).flatMap(spec -> spec.getNetworksList().stream())

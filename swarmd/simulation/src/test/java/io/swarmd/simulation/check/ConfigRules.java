@@ -15,7 +15,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks that configs are there for all who name them, though their data changes (orchestration sheet, section 19). */
+/**
+ * Checks that configs are there for all who name them, though their data changes
+ * (docs/reference/orchestration/nodes-order-and-schedules.md, section 19).
+ */
 final class ConfigRules {
 
   private final Violations violations;

@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
 
 /**
  * Checks that no slot but a canary runs a version that was not promoted, and that no such task of a second set gets traffic
- * (orchestration sheet, 23.2). It keeps its own record of what was promoted, and does not take that from the service.
+ * (docs/reference/orchestration/rollouts.md, 23.2). It keeps its own record of what was promoted, and does not take that from the
+ * service.
  */
 public final class RolloutRules {
 

@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks that no task starts before the services that its own depends on were ready (orchestration sheet, section 20). The leader
- * decides on a state that may be a little older than the one it writes to.
+ * Checks that no task starts before the services that its own depends on were ready
+ * (docs/reference/orchestration/nodes-order-and-schedules.md, section 20). The leader decides on a state that may be a little
+ * older than the one it writes to.
  */
 final class StartOrderRules {
 

@@ -26,8 +26,8 @@ import java.util.TreeSet;
 
 /**
  * Checks on the machines that a sticky slot never has two writers, and that no task starts on data that lacks a write
- * (orchestration sheet, 24.3 and 24.4). A slot begins anew when it is forgotten or its label is removed. The same holds for a
- * volume with a home, which tasks of different services or slots may write to together.
+ * (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.3 and 24.4). A slot begins anew when it is forgotten or its
+ * label is removed. The same holds for a volume with a home, which tasks of different services or slots may write to together.
  */
 public final class StickyRules {
 
@@ -122,7 +122,10 @@ public final class StickyRules {
     return moves;
   }
 
-  /** Others than the orchestrator ask a sticky task to stop where they would end another one (orchestration sheet, 24.3.3). */
+  /**
+   * Others than the orchestrator ask a sticky task to stop where they would end another one
+   * (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.3.3).
+   */
   static boolean mayBeStopped(Task old, Task task, Set<String> by) {
     return TaskStates.onAgent(old) && (task.getDesiredState() == TaskState.REMOVE ? by.contains("control-api")
         : task.getDesiredState() == TaskState.SHUTDOWN

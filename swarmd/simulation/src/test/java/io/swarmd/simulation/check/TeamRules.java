@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/** Checks that no assignment takes a team past its quota or off its nodes (teams sheet, section 7). It counts by itself. */
+/**
+ * Checks that no assignment takes a team past its quota or off its nodes (docs/reference/teams/quotas.md, section 7). It counts
+ * by itself.
+ */
 final class TeamRules {
 
   private final Violations violations;

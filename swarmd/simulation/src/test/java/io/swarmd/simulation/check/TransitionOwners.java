@@ -3,7 +3,7 @@ package io.swarmd.simulation.check;
 import io.swarmd.model.task.TaskMover;
 import java.util.Set;
 
-/** Maps the components of a manager to the owners of task transitions (orchestration sheet, 2.2). */
+/** Maps the components of a manager to the owners of task transitions (docs/reference/orchestration/task-states.md, 2.2). */
 final class TransitionOwners {
 
   private TransitionOwners() {}

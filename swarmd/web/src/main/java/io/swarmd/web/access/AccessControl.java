@@ -171,7 +171,10 @@ public final class AccessControl {
       };
     }
 
-    /** Sets the request's user (teams sheet, 6.1). Neither the password nor an account on this machine names one. */
+    /**
+     * Sets the request's user (docs/reference/teams/web-ui.md, 6.1). Neither the password nor an account on this machine names
+     * one.
+     */
     private Optional<Refusal> underPolicy(Request request, Policy policy) {
       String path = Request.getPathInContext(request);
       User user;

@@ -36,9 +36,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Logs users in at the policy's provider, by the code flow with PKCE (teams sheet, 6.2). The provider sends the browser back to
- * the web UI, whose script passes the code on: so no request of another site has to be let in. A pending login is only a cookie.
- * State, nonce and verifier are signatures of it, so nobody can fill the server's memory or finish another browser's login.
+ * Logs users in at the policy's provider, by the code flow with PKCE (docs/reference/teams/web-ui.md, 6.2). The provider sends
+ * the browser back to the web UI, whose script passes the code on: so no request of another site has to be let in. A pending
+ * login is only a cookie. State, nonce and verifier are signatures of it, so nobody can fill the server's memory or finish
+ * another browser's login.
  */
 final class ProviderLogin {
 

@@ -31,7 +31,8 @@ import java.util.function.Predicate;
 
 /**
  * Tracks the access policy and the open streams of browsers, and ends a stream when the policy changes or its user logs out
- * (teams sheet, 6.3). The policy comes from the manager's own copy, so the web UI needs no leader. Thread-safe.
+ * (docs/reference/teams/web-ui.md, 6.3). The policy comes from the manager's own copy, so the web UI needs no leader.
+ * Thread-safe.
  */
 public final class WebStreams implements AutoCloseable {
 

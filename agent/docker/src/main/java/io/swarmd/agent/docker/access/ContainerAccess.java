@@ -243,7 +243,7 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
 
   /**
    * Decides which Docker API calls are allowed for the container of a task: those that inspect it or work inside it. The swarm
-   * alone starts and stops it (dispatch sheet, 12.4).
+   * alone starts and stops it (docs/reference/dispatch/connections.md, 12.4).
    */
   static final class ContainerCalls {
 

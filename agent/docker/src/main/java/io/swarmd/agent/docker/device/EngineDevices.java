@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The devices that an Engine or Podman can give to containers (dispatch sheet, 5.10). Thread-safe. */
+/** The devices that an Engine or Podman can give to containers (docs/reference/dispatch/agent.md, 5.10). Thread-safe. */
 public final class EngineDevices {
 
   private static final Logger log = LoggerFactory.getLogger(EngineDevices.class);

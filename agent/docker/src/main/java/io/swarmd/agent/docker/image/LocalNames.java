@@ -7,8 +7,9 @@ import io.swarmd.model.image.ImageName;
 import java.util.Optional;
 
 /**
- * Tags the images of tasks in the local Engine, which cannot assign a digest to an image (dispatch sheet, 13.5). Other services
- * follow tags, and anybody may write any tag before a digest. So a spec alone never gives an image its tag. Thread-safe.
+ * Tags the images of tasks in the local Engine, which cannot assign a digest to an image (docs/reference/dispatch/images.md,
+ * 13.5). Other services follow tags, and anybody may write any tag before a digest. So a spec alone never gives an image its tag.
+ * Thread-safe.
  */
 final class LocalNames {
 

@@ -9,7 +9,10 @@ import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Remembers the tags that swarmd has set in the Engine. All others are the user's (dispatch sheet, 13.5). Thread-safe. */
+/**
+ * Remembers the tags that swarmd has set in the Engine. All others are the user's (docs/reference/dispatch/images.md, 13.5).
+ * Thread-safe.
+ */
 final class OwnTags {
 
   private final Path file;

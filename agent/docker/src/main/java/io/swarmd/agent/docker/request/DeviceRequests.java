@@ -20,7 +20,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Asks the Engine for the devices of a task's labels and for the GPUs that it was given (dispatch sheet, 5.10). */
+/**
+ * Asks the Engine for the devices of a task's labels and for the GPUs that it was given (docs/reference/dispatch/agent.md, 5.10).
+ */
 final class DeviceRequests {
 
   private static final ObjectMapper JSON = new ObjectMapper();
