@@ -24,6 +24,8 @@
     <module>proto</module>
     <module>core/model</module>
     <module>core/store</module>
+    <module>core/http</module>
+    <module>core/restic</module>
     <module>core/identity</module>
     <module>core/csi</module>
     <module>swarmctl/compose</module>

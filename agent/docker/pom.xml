@@ -13,6 +13,11 @@
   <dependencies>
     <dependency>
       <groupId>io.swarmd</groupId>
+      <artifactId>restic</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.swarmd</groupId>
       <artifactId>agent</artifactId>
       <version>${project.version}</version>
     </dependency>

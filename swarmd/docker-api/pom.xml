@@ -13,6 +13,11 @@
   <dependencies>
     <dependency>
       <groupId>io.swarmd</groupId>
+      <artifactId>http</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.swarmd</groupId>
       <artifactId>proto</artifactId>
       <version>${project.version}</version>
     </dependency>

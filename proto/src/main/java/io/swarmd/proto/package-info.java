@@ -1,2 +1,2 @@
-/** Helpers for calls: the calling user, audit reports, credentials, proxies and trusted CAs. */
+/** Helpers for calls: the calling user, audit reports and the frames of calls over HTTP. */
 package io.swarmd.proto;

@@ -14,7 +14,7 @@ import io.swarmd.api.v1.RequestSwarmBackupRequest;
 import io.swarmd.api.v1.SwarmBackupsGrpc;
 import io.swarmd.api.v1.TargetFoldersGrpc;
 import io.swarmd.api.v1.UseFolderRequest;
-import io.swarmd.identity.restic.Restic;
+import io.swarmd.restic.Restic;
 import io.swarmd.testtools.Needs;
 import java.io.IOException;
 import java.nio.file.Files;

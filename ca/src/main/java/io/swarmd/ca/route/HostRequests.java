@@ -2,7 +2,7 @@ package io.swarmd.ca.route;
 
 import io.swarmd.ca.route.HostAuthorities.Failure;
 import io.swarmd.ca.route.HostAuthorities.Reach;
-import io.swarmd.proto.ProviderClient;
+import io.swarmd.http.ProviderClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;

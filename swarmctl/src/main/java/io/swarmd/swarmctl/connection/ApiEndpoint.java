@@ -1,7 +1,7 @@
 package io.swarmd.swarmctl.connection;
 
+import io.swarmd.http.ProviderClient;
 import io.swarmd.model.certificate.CertificateText;
-import io.swarmd.proto.ProviderClient;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;

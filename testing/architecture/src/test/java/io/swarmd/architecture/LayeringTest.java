@@ -117,6 +117,12 @@ class LayeringTest {
               Stream.concat(Stream.of(PARTS), Stream.of("controlapi", "swarmd", "store", "identity"))))
           .because("managers and agents both use it");
 
+  @ArchTest static final ArchRule httpAndResticKnowOnlyTheModel =
+      noClasses().that().resideInAnyPackage("io.swarmd.http..", "io.swarmd.restic..")
+          .should().dependOnClassesThat().resideInAnyPackage(packagesOf(
+              Stream.concat(Stream.of(PARTS), Stream.of("controlapi", "swarmd", "store", "identity"))))
+          .because("managers, agents and clients use them");
+
   @ArchTest static final ArchRule composeKnowsNoOther =
       noClasses().that().resideInAPackage("io.swarmd.compose..")
           .should().dependOnClassesThat(resideInAPackage("io.swarmd..").and(resideOutsideOfPackage("io.swarmd.compose..")))

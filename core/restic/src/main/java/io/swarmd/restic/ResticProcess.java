@@ -1,4 +1,4 @@
-package io.swarmd.identity.restic;
+package io.swarmd.restic;
 
 import java.io.IOException;
 import java.io.InputStream;

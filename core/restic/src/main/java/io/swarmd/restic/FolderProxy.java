@@ -1,4 +1,4 @@
-package io.swarmd.identity.restic;
+package io.swarmd.restic;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;

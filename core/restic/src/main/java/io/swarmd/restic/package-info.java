@@ -1,2 +1,2 @@
 /** Runs restic with the keys of a backup target, on managers and on workers. */
-package io.swarmd.identity.restic;
+package io.swarmd.restic;

@@ -1,4 +1,4 @@
-package io.swarmd.identity.restic;
+package io.swarmd.restic;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;

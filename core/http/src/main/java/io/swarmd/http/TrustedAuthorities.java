@@ -1,4 +1,4 @@
-package io.swarmd.proto;
+package io.swarmd.http;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

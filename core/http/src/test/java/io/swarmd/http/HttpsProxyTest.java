@@ -1,4 +1,4 @@
-package io.swarmd.proto;
+package io.swarmd.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

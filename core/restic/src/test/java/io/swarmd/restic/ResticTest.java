@@ -1,4 +1,4 @@
-package io.swarmd.identity.restic;
+package io.swarmd.restic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

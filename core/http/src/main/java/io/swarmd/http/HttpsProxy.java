@@ -1,4 +1,4 @@
-package io.swarmd.proto;
+package io.swarmd.http;
 
 import java.io.IOException;
 import java.math.BigInteger;

@@ -1,4 +1,4 @@
-package io.swarmd.proto;
+package io.swarmd.http;
 
 import io.swarmd.api.v1.LoginProvider;
 import java.io.IOException;
