@@ -43,6 +43,9 @@
     <module>agent/network</module>
     <module>agent/gossip</module>
     <module>swarmd/control-api</module>
+    <module>swarmd/routes</module>
+    <module>swarmd/backups</module>
+    <module>swarmd/alerts</module>
     <module>swarmd/docker-api</module>
     <module>swarmd/web</module>
     <module>swarmctl</module>

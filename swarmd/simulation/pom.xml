@@ -18,6 +18,21 @@
     </dependency>
     <dependency>
       <groupId>io.swarmd</groupId>
+      <artifactId>routes</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.swarmd</groupId>
+      <artifactId>backups</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.swarmd</groupId>
+      <artifactId>alerts</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.swarmd</groupId>
       <artifactId>dispatcher</artifactId>
       <version>${project.version}</version>
     </dependency>

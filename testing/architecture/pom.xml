@@ -155,6 +155,24 @@
     </dependency>
     <dependency>
       <groupId>io.swarmd</groupId>
+      <artifactId>routes</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.swarmd</groupId>
+      <artifactId>backups</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.swarmd</groupId>
+      <artifactId>alerts</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.swarmd</groupId>
       <artifactId>dispatcher</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -40,12 +40,19 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
   private static final long BARRIER_SECONDS = 2;
   private static final long CATCH_UP_SECONDS = 30;
 
+  /** Stores a backup in a target, or without one in the state directory. Blocks. */
+  public interface Keeper {
+
+    /** @param frames returns the backup, encrypted with a key */
+    KeptBackups keep(String target, StoreView view, Function<UnlockKey, Iterator<byte[]>> frames, Instant now) throws IOException;
+  }
+
   private final Environment environment;
   private final Supplier<StoreView> views;
   private final Supplier<List<String>> managers;
   private final Supplier<CompletableFuture<Void>> barrier;
   private final Executor workers;
-  private final Optional<BackupKeeper> keeper;
+  private final Optional<Keeper> keeper;
   private final Semaphore free = new Semaphore(MAX_AT_ONCE);
 
   /**
@@ -61,7 +68,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
 
   /** @param keeper empty for a manager without a state directory */
   public BackupService(Environment environment, Supplier<StoreView> views, Supplier<List<String>> managers,
-      Supplier<CompletableFuture<Void>> barrier, Executor workers, Optional<BackupKeeper> keeper) {
+      Supplier<CompletableFuture<Void>> barrier, Executor workers, Optional<Keeper> keeper) {
     this.keeper = keeper;
     this.environment = environment;
     this.views = views;
@@ -105,8 +112,10 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
         if (lags != null) {
           throw new IOException("no leader confirms this manager's state");
         }
+        StoreView view = views.get();
+        Instant now = environment.now();
         observer.onNext(keeper.orElseThrow(() -> new IOException("this swarm keeps no backups"))
-            .keep(request.getTarget(), views.get(), managers.get(), environment.now()));
+            .keep(request.getTarget(), view, key -> new BackupFrames(view, managers.get(), key, now), now));
         observer.onCompleted();
       } catch (IOException | RuntimeException failure) {
         observer.onError(Status.FAILED_PRECONDITION.withDescription(failure.getMessage()).asException());

@@ -19,7 +19,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
-import io.swarmd.store.backup.BackedUpVolumes;
+import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.store.home.Homes;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -84,7 +84,8 @@ final class TaskData {
   }
 
   Destination destination() {
-    return Homes.mountedBy(task).stream().flatMap(name -> BackedUpVolumes.state(name, view).stream())
+    return Homes.mountedBy(task).stream().flatMap(name -> view.get(Table.RESOURCE, VolumeBackup.id(name)).stream())
+        .flatMap(resource -> VolumeBackup.of(resource).stream())
         .filter(state -> VolumeBackup.holdsTasks(state.getRun())).findFirst()
         .<Destination>map(state -> new Destination.Absent("", VolumeBackup.heldText(state)))
         .orElseGet(this::unlessHeld);

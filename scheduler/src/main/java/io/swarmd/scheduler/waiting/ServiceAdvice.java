@@ -50,7 +50,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.home.Homes;
-import io.swarmd.store.route.RouteHealth;
+import io.swarmd.routes.RouteHealth;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -71,8 +71,7 @@ final class ServiceAdvice {
   private ServiceAdvice() {}
 
   static List<String> of(Service service, StoreView view) {
-    return Stream.of(TeamAdvice.of(service, view).stream(), RouteHealth.advice(service, view),
-        onExecJobs(service, view), onScaling(service, view),
+    return Stream.of(TeamAdvice.of(service, view).stream(), onExecJobs(service, view), onScaling(service, view),
         onSchedule(service, view), onVolumes(service, view), onNodes(service, view).stream(),
         onNetworks(service, view).stream(), KnownKeys.spreadWarnings(service.getSpec().getTask().getPlacement()).stream(),
         RolloutText.advice(service).stream(), onStickyData(service, view))

@@ -28,9 +28,20 @@ public final class WaitingService extends WaitingGrpc.WaitingImplBase {
   static final int MAX_TASKS = 1000;
 
   private final ConsistentReads reads;
+  private final BiFunction<Service, StoreView, Stream<String>> featureAdvice;
 
   public WaitingService(Store store, Executor workers) {
+    this(store, workers, (_, _) -> Stream.empty());
+  }
+
+  /** @param featureAdvice warnings about matters that the scheduler does not know */
+  public WaitingService(Store store, Executor workers, BiFunction<Service, StoreView, Stream<String>> featureAdvice) {
     this.reads = new ConsistentReads(store, workers);
+    this.featureAdvice = featureAdvice;
+  }
+
+  private List<String> advice(Service service, StoreView view) {
+    return Stream.concat(featureAdvice.apply(service, view), ServiceAdvice.of(service, view).stream()).toList();
   }
 
   @Override
@@ -48,13 +59,13 @@ public final class WaitingService extends WaitingGrpc.WaitingImplBase {
       AdviseOnServiceRequest request, StreamObserver<AdviseOnServiceResponse> observer) {
     reads.answer(observer, (view, rights) -> AdviseOnServiceResponse.newBuilder().addAllWarnings(
         view.get(Table.SERVICE, request.getServiceId()).filter(new VisibleObjects(view, rights)::sees)
-            .map(service -> ServiceAdvice.of(service, view)).orElse(List.of()))
+            .map(service -> advice(service, view)).orElse(List.of()))
         .build());
   }
 
   /** Returns the warnings for a service that this leader has just stored. */
   public CompletableFuture<List<String>> adviseOn(Service stored) {
-    return reads.afterCommit(view -> ServiceAdvice.of(stored, view));
+    return reads.afterCommit(view -> advice(stored, view));
   }
 
   @Override

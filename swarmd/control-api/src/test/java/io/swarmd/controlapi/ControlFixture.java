@@ -15,6 +15,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.util.MutableHandlerRegistry;
 import io.swarmd.api.Cluster;
 import io.swarmd.api.ControlGrpc;
 import io.swarmd.api.CreateServiceRequest;
@@ -27,11 +28,8 @@ import io.swarmd.api.v1.User;
 import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.controlapi.access.AccessCheck;
 import io.swarmd.controlapi.access.AccessService;
-import io.swarmd.controlapi.backup.SwarmBackupsService;
-import io.swarmd.controlapi.backup.VolumeBackupsService;
 import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeHomesService;
-import io.swarmd.controlapi.problem.ProblemsService;
 import io.swarmd.controlapi.watch.WatchService;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.SimulatedEnvironment;
@@ -39,37 +37,36 @@ import io.swarmd.proto.CallingUser;
 import io.swarmd.restic.Restic;
 import io.swarmd.store.fixture.GivenGroup;
 import io.swarmd.store.image.ImageLookup;
-import io.swarmd.store.problem.HiddenProblems;
 import io.swarmd.store.simulated.StoreFixture;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The Control service over gRPC, with simulated time: a call is made, time passes, the response is there. */
-final class ControlFixture implements AutoCloseable {
+public final class ControlFixture implements AutoCloseable {
 
-  final SimulatedEnvironment environment = new SimulatedEnvironment(7);
-  final StoreFixture store = StoreFixture.leading(environment);
+  public final SimulatedEnvironment environment = new SimulatedEnvironment(7);
+  public final StoreFixture store = StoreFixture.leading(environment);
   final GivenGroup managers = new GivenGroup();
   final ScriptedAuthorities externals = new ScriptedAuthorities();
   final HeldStreams streams = new HeldStreams();
   /** The local volumes of each node. */
-  final Map<String, List<VolumeCopy>> disks = new HashMap<>();
-  final ManagedChannel channel;
+  public final Map<String, List<VolumeCopy>> disks = new HashMap<>();
+  public final ManagedChannel channel;
   private final Server server;
+  private final MutableHandlerRegistry added = new MutableHandlerRegistry();
   /** For whom the next calls are made; null for the node itself. */
-  User user;
+  public User user;
   /** The node that makes the next calls; null for none. */
   Caller caller;
 
-  ControlFixture() {
+  public ControlFixture() {
     this(ImageLookup.NONE);
   }
 
@@ -80,12 +77,9 @@ final class ControlFixture implements AutoCloseable {
           .addService(new ControlService(environment, store.store(), managers, Runnable::run, externals,
               _ -> CompletableFuture.completedFuture(List.of()), _ -> CompletableFuture.completedFuture(false), images))
           .addService(new AccessService(environment, store.store(), managers, Runnable::run))
-          .addService(new LocalVolumesService(environment, store.store(), managers, Runnable::run, this::askNodes))
+          .addService(new LocalVolumesService(environment, store.store(), managers, Runnable::run, this::askNodes, (_, _) -> ""))
           .addService(new VolumeHomesService(environment, store.store(), managers, Runnable::run, this::askNodes))
-          .addService(new ProblemsService(environment, store.store(), managers, Runnable::run, new HiddenProblems(route -> route),
-              (to, _, _) -> CompletableFuture.completedFuture(Optional.of("status 404").filter(_ -> to.getUrl().endsWith("404")))))
-          .addService(new SwarmBackupsService(environment, store.store(), managers, Runnable::run))
-          .addService(new VolumeBackupsService(environment, store.store(), managers, Runnable::run, Restic.Folders.NONE))
+          .fallbackHandlerRegistry(added)
           .addService(new FarewellService(environment, store.store(), managers, Runnable::run))
           .addService(new WatchService(environment, store.store()))
           .addService(streams.logs()).addService(streams.connections())
@@ -105,6 +99,12 @@ final class ControlFixture implements AutoCloseable {
     channel = InProcessChannelBuilder.forName(name).directExecutor().build();
   }
 
+  /** Also serves the services of a feature. */
+  public ControlFixture serving(Function<ManagerContext, List<BindableService>> services) {
+    services.apply(new ManagerContext(environment, store.store(), managers, Runnable::run)).forEach(added::addService);
+    return this;
+  }
+
   private CompletableFuture<Map<String, NodeVolumes>> askNodes(List<String> nodeIds, LocalVolumesCall call) {
     Map<String, NodeVolumes> answers = new HashMap<>();
     for (String id : nodeIds) {
@@ -119,7 +119,7 @@ final class ControlFixture implements AutoCloseable {
   }
 
   /** Calls a method and runs everything that is due. */
-  <R> R call(Function<ControlGrpc.ControlFutureStub, ListenableFuture<R>> method) {
+  public <R> R call(Function<ControlGrpc.ControlFutureStub, ListenableFuture<R>> method) {
     ListenableFuture<R> answer = method.apply(ControlGrpc.newFutureStub(channel));
     environment.runFor(Duration.ofMillis(1));
     assertThat(answer.isDone()).as("answered").isTrue();
@@ -137,7 +137,7 @@ final class ControlFixture implements AutoCloseable {
     return method.apply(ControlGrpc.newFutureStub(channel));
   }
 
-  <R> void refused(Status.Code code, String text, Function<ControlGrpc.ControlFutureStub, ListenableFuture<R>> method) {
+  public <R> void refused(Status.Code code, String text, Function<ControlGrpc.ControlFutureStub, ListenableFuture<R>> method) {
     try {
       R answer = call(method);
       throw new AssertionError("was answered: " + answer);
@@ -148,7 +148,7 @@ final class ControlFixture implements AutoCloseable {
   }
 
   /** Returns a valid spec of a replicated service with one task. */
-  static ServiceSpec.Builder spec(String name) {
+  public static ServiceSpec.Builder spec(String name) {
     ServiceSpec.Builder spec = ServiceSpec.newBuilder();
     spec.getAnnotationsBuilder().setName(name);
     spec.getTaskBuilder().getContainerBuilder().setImage("busybox:latest");
@@ -156,18 +156,18 @@ final class ControlFixture implements AutoCloseable {
     return spec;
   }
 
-  Service create(ServiceSpec.Builder spec) {
+  public Service create(ServiceSpec.Builder spec) {
     return call(stub -> stub.createService(CreateServiceRequest.newBuilder().setSpec(spec).build())).getService();
   }
 
-  Network ingress() {
+  public Network ingress() {
     Network.Builder ingress = Network.newBuilder().setId("ingress-id");
     ingress.getSpecBuilder().setIngress(true).getAnnotationsBuilder().setName("ingress");
     store.commit(ingress.build());
     return ingress.build();
   }
 
-  Cluster cluster(Cluster.Builder cluster) {
+  public Cluster cluster(Cluster.Builder cluster) {
     cluster.setId("cluster-id").getSpecBuilder().getAnnotationsBuilder().setName("default");
     store.commit(cluster.build());
     return store.get(io.swarmd.store.Table.CLUSTER, "cluster-id");

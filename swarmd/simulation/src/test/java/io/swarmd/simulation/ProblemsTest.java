@@ -36,7 +36,7 @@ import io.swarmd.simulation.observe.Observer;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.backup.BackedUpVolumes;
+import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.store.simulated.LogFaults;
 import java.time.Duration;
 import java.util.ArrayList;

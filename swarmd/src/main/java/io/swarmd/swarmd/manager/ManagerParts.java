@@ -2,10 +2,18 @@ package io.swarmd.swarmd.manager;
 
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
+import io.swarmd.alerts.HiddenProblems;
+import io.swarmd.alerts.HttpWebhook;
+import io.swarmd.alerts.ProblemsService;
 import io.swarmd.allocator.AllocatorSettings;
 import io.swarmd.allocator.key.NetworkKeyRotation;
+import io.swarmd.backups.swarm.BackupKeeper;
+import io.swarmd.backups.swarm.BackupKeepers;
+import io.swarmd.backups.swarm.SwarmBackupsService;
+import io.swarmd.backups.target.BackupTargetsService;
+import io.swarmd.backups.volume.BackupNodes;
+import io.swarmd.backups.volume.VolumeBackupsService;
 import io.swarmd.ca.issuance.CertificateIssuer;
-import io.swarmd.ca.route.AcmeAuthorities;
 import io.swarmd.ca.service.NodeCertificateService;
 import io.swarmd.ca.service.RootService;
 import io.swarmd.controlapi.ControlService;
@@ -13,15 +21,10 @@ import io.swarmd.controlapi.FarewellService;
 import io.swarmd.controlapi.ResourceAllocatorService;
 import io.swarmd.controlapi.access.AccessCheck;
 import io.swarmd.controlapi.access.AccessService;
-import io.swarmd.controlapi.backup.BackupTargetsService;
-import io.swarmd.controlapi.backup.SwarmBackupsService;
-import io.swarmd.controlapi.backup.VolumeBackupsService;
 import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeHomesService;
 import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.controlapi.login.LoginService;
-import io.swarmd.controlapi.problem.ProblemsService;
-import io.swarmd.controlapi.route.RoutesService;
 import io.swarmd.controlapi.watch.WatchService;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.DispatcherSettings;
@@ -50,19 +53,17 @@ import io.swarmd.membership.role.RoleManager;
 import io.swarmd.membership.service.ChannelHealthProbe;
 import io.swarmd.membership.service.RaftMembershipService;
 import io.swarmd.membership.service.RaftService;
-import io.swarmd.orchestrator.backup.BackupNodes;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.orchestrator.schedule.TaskCommands;
-import io.swarmd.orchestrator.swarmbackup.BackupKeepers;
-import io.swarmd.raftstore.backup.BackupKeeper;
 import io.swarmd.raftstore.backup.BackupService;
 import io.swarmd.restic.Restic;
+import io.swarmd.routes.RoutesService;
+import io.swarmd.routes.certificate.AcmeAuthorities;
 import io.swarmd.scheduler.waiting.CapacityService;
 import io.swarmd.scheduler.waiting.WaitingService;
 import io.swarmd.store.Store;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.image.ImageLookup;
-import io.swarmd.store.problem.HiddenProblems;
 import io.swarmd.volumes.DriverControllers;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -159,7 +160,7 @@ final class ManagerParts implements AutoCloseable {
 
   /** What both the remote port and the control socket serve. */
   List<BindableService> services(ImageLookup images) {
-    WaitingService waiting = new WaitingService(store, workers);
+    WaitingService waiting = new WaitingService(store, workers, RouteHealth::advice);
     return List.of(
         new ControlService(lasting, store, group, workers, externals, waiting::adviseOn, self.secretDrivers()::has, images),
         new AccessService(lasting, store, group, workers),
@@ -182,12 +183,14 @@ final class ManagerParts implements AutoCloseable {
         UsageServices.lists(usage),
         new SwarmBackupsService(lasting, store, group, workers),
         new BackupService(environment, store::view,
-            () -> group.members().stream().map(ManagerGroup.Member::address).toList(), barrier, workers, backups.keeper()));
+            () -> group.members().stream().map(ManagerGroup.Member::address).toList(), barrier, workers,
+            backups.keeper().map(keeper -> keeper::keep)));
   }
 
   /** The services for local volumes, which both serve too. */
   List<BindableService> volumeServices(VolumeNodes nodes) {
-    return List.of(new LocalVolumesService(lasting, store, group, workers, nodes),
+    return List.of(new LocalVolumesService(lasting, store, group, workers, nodes,
+            (volume, view) -> BackedUpVolumes.status(volume, view, environment.now())),
         new VolumeHomesService(lasting, store, group, workers, nodes));
   }
 

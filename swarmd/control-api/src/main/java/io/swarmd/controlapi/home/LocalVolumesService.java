@@ -21,7 +21,7 @@ import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.StoredPolicy;
-import io.swarmd.store.backup.BackedUpVolumes;
+import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.release.UpgradeGate;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 /** Lists local volumes from the store and from the nodes, on every manager. Members see those of their stacks. */
 public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImplBase {
 
-  private final Environment environment;
+  private final BiFunction<String, StoreView, String> backupStatus;
   private final Calls calls;
   private final Store store;
   private final ManagerGroup managers;
@@ -46,8 +46,9 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
   private final StoredPolicy policy = new StoredPolicy();
 
   /** @param workers compute and send the responses, and wait for the nodes */
-  public LocalVolumesService(Environment environment, Store store, ManagerGroup managers, Executor workers, VolumeNodes nodes) {
-    this.environment = environment;
+  public LocalVolumesService(Environment environment, Store store, ManagerGroup managers, Executor workers, VolumeNodes nodes,
+      BiFunction<String, StoreView, String> backupStatus) {
+    this.backupStatus = backupStatus;
     this.calls = new Calls(environment, store, managers, workers);
     this.store = store;
     this.managers = managers;
@@ -87,7 +88,7 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
     names.addAll(copies.keySet());
     VolumeUses uses = new VolumeUses(view);
     names.forEach(name -> response.addVolumes(uses.describe(name).addAllCopies(copies.getOrDefault(name, List.of()))
-        .setBackup(BackedUpVolumes.status(name, view, environment.now()))
+        .setBackup(backupStatus.apply(name, view))
         .setOwned(rights.owns(VolumeNames.owner(name)))));
     return response.build();
   }

@@ -3,7 +3,7 @@ package io.swarmd.simulation.certificate;
 import io.swarmd.api.v1.DoorKeys;
 import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.api.v1.IssuedChain;
-import io.swarmd.ca.route.HostAuthorities;
+import io.swarmd.routes.certificate.HostAuthorities;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.time.WireTime;

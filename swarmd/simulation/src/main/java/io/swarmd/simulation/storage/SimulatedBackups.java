@@ -6,7 +6,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.time.WireTime;
-import io.swarmd.orchestrator.swarmbackup.BackupKeepers;
+import io.swarmd.backups.swarm.BackupKeepers;
 import io.swarmd.simulation.network.Network;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,2 +1,0 @@
-/** Passes the files of backups on to the node that has a target's folder. */
-package io.swarmd.dispatcher.backup;

@@ -1,2 +1,0 @@
-/** Backs volumes up by their schedules, and restores them. */
-package io.swarmd.orchestrator.backup;

@@ -1,2 +1,0 @@
-/** Sends problems to the webhook. */
-package io.swarmd.orchestrator.problem;

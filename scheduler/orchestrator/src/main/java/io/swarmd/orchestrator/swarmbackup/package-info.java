@@ -1,2 +1,0 @@
-/** Has managers back the swarm up. */
-package io.swarmd.orchestrator.swarmbackup;

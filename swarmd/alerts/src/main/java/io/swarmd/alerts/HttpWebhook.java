@@ -1,0 +1,86 @@
+package io.swarmd.alerts;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarmd.alerts.WebhookSender;
+import io.swarmd.api.v1.Notice;
+import io.swarmd.api.v1.Problem;
+import io.swarmd.api.v1.WebhookSettings;
+import io.swarmd.http.ProviderClient;
+import io.swarmd.model.time.WireTime;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** Posts messages in one form that Slack, Discord, Mattermost and ntfy all take. Each ignores what is for the others. */
+public record HttpWebhook(Executor workers, Duration timeout) implements WebhookSender {
+
+  public HttpWebhook(Executor workers) {
+    this(workers, Duration.ofSeconds(10));
+  }
+
+  @Override
+  public CompletableFuture<Optional<String>> send(WebhookSettings to, String text, List<Notice> notices) {
+    return CompletableFuture.supplyAsync(() -> post(to, body(to, text, notices)), workers);
+  }
+
+  private static String body(WebhookSettings to, String text, List<Notice> notices) {
+    // In a code block, names and errors are no markup and mention nobody. Slack reads angle brackets even there.
+    String block = "```\n" + text.replace('`', '\'') + "\n```";
+    // ntfy makes a line break of a backslash and an n, unless a word joiner stands between them.
+    String plain = text.replace("\\n", "\\\u2060n");
+    ObjectNode body = JsonNodeFactory.instance.objectNode().put("message", plain).put("swarm", to.getName())
+        .put("text", block.replace('<', '\u2039').replace('>', '\u203a')).put("unfurl_links", false).put("content", block);
+    body.putObject("allowed_mentions").putArray("parse");
+    ArrayNode problems = body.putArray("problems");
+    for (Notice notice : notices) {
+      Problem problem = notice.getProblem();
+      problems.addObject().put("number", notice.getNumber()).put("state", notice.getEnded() ? "ended" : "began")
+          .put("at", WireTime.instant(notice.getAt()).truncatedTo(ChronoUnit.SECONDS).toString()).put("kind", problem.getKind())
+          .put("id", problem.getId()).put("name", problem.getName()).put("text", problem.getText())
+          .put("grave", problem.getGrave());
+    }
+    return body.toString();
+  }
+
+  /** The answer's body is not read: it may repeat the URL. */
+  private Optional<String> post(WebhookSettings to, String body) {
+    URI url = URI.create(to.getUrl());
+    HttpRequest.Builder request = HttpRequest.newBuilder(url).timeout(timeout).header("Content-Type", "application/json")
+        // Discord may block the default names of HTTP libraries.
+        .header("User-Agent", "swarmd")
+        // With these, ntfy shows the member "message" and not all of the JSON.
+        .header("X-Template", "yes").header("X-Message", "{{.message}}").POST(BodyPublishers.ofString(body));
+    if (url.getUserInfo() != null) {
+      request.header("Authorization",
+          "Basic " + Base64.getEncoder().encodeToString(url.getUserInfo().getBytes(StandardCharsets.UTF_8)));
+    }
+    try (ProviderClient client = new ProviderClient(to.getCa())) {
+      HttpResponse<InputStream> response = client.http().send(request.build(), BodyHandlers.ofInputStream());
+      response.body().close();
+      int status = response.statusCode();
+      return status / 100 == 2 ? Optional.empty() : Optional.of(url.getHost() + " answers with status " + status);
+    } catch (HttpTimeoutException late) {
+      return Optional.of(url.getHost() + " does not answer within " + timeout.toSeconds() + " s");
+    } catch (IOException failed) {
+      return Optional.of(url.getHost() + ": " + ProviderClient.reason(failed));
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      return Optional.of("the manager stops");
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package io.swarmd.alerts;
+
+import io.grpc.stub.StreamObserver;
+import io.swarmd.api.Secret;
+import io.swarmd.api.v1.GetWebhookRequest;
+import io.swarmd.api.v1.GetWebhookResponse;
+import io.swarmd.api.v1.ListHiddenProblemsRequest;
+import io.swarmd.api.v1.ListHiddenProblemsResponse;
+import io.swarmd.api.v1.ProblemsGrpc;
+import io.swarmd.api.v1.SetWebhookRequest;
+import io.swarmd.api.v1.SetWebhookResponse;
+import io.swarmd.api.v1.TestWebhookRequest;
+import io.swarmd.api.v1.TestWebhookResponse;
+import io.swarmd.api.v1.WebhookSettings;
+import io.swarmd.controlapi.call.Calls;
+import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.loop.Environment;
+import io.swarmd.model.certificate.CertificateText;
+import io.swarmd.model.problem.Webhook;
+import io.swarmd.model.secret.InternalSecrets;
+import io.swarmd.model.text.VisibleText;
+import io.swarmd.store.Store;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.Transaction;
+import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.alerts.HiddenProblems;
+import io.swarmd.alerts.WebhookSender;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/** The calls for problems and the webhook. No call returns the webhook's URL, and no error repeats it. */
+public final class ProblemsService extends ProblemsGrpc.ProblemsImplBase {
+
+  private static final int LONGEST_URL = 4096;
+  private static final int LONGEST_NAME = 40;
+  private static final int MOST_CA_BYTES = 256 << 10;
+  private static final int LAST_PORT = 65_535;
+
+  private final Environment environment;
+  private final Calls calls;
+  private final Store store;
+  private final HiddenProblems hidden;
+  private final WebhookSender sender;
+
+  public ProblemsService(Environment environment, Store store, ManagerGroup managers, Executor workers, HiddenProblems hidden,
+      WebhookSender sender) {
+    this.environment = environment;
+    this.calls = new Calls(environment, store, managers, workers);
+    this.store = store;
+    this.hidden = hidden;
+    this.sender = sender;
+  }
+
+  @Override
+  public void listHiddenProblems(ListHiddenProblemsRequest request, StreamObserver<ListHiddenProblemsResponse> observer) {
+    calls.read(observer, () -> visible ->
+        ListHiddenProblemsResponse.newBuilder().addAllProblems(hidden.find(store.view(), visible, environment.now())).build());
+  }
+
+  @Override
+  public void setWebhook(SetWebhookRequest request, StreamObserver<SetWebhookResponse> observer) {
+    calls.write(observer, () -> {
+      if (request.getSettings().getUrl().isEmpty()) {
+        return ProblemsService::remove;
+      }
+      WebhookSettings settings = checked(request.getSettings());
+      return tx -> {
+        Optional<Secret> stored = tx.get(Table.SECRET, Webhook.SETTINGS);
+        Secret next = InternalSecrets.with(Webhook.SETTINGS, settings, stored);
+        var _ = stored.isPresent() ? tx.update(Table.SECRET, next) : tx.create(Table.SECRET, next);
+        return SetWebhookResponse.getDefaultInstance();
+      };
+    });
+  }
+
+  private static SetWebhookResponse remove(Transaction tx) {
+    var _ = required(tx);
+    Stream.of(Webhook.SETTINGS, Webhook.STATE).filter(id -> tx.get(Table.SECRET, id).isPresent())
+        .forEach(id -> tx.delete(Table.SECRET, id));
+    return SetWebhookResponse.getDefaultInstance();
+  }
+
+  private static WebhookSettings required(StoreView view) {
+    return Webhook.settings(Optional.of(view.get(Table.SECRET, Webhook.SETTINGS)
+        .orElseThrow(() -> Refusal.failedPrecondition("no webhook is set: use 'swarmctl webhook set'"))));
+  }
+
+  private static WebhookSettings checked(WebhookSettings asked) {
+    require(asked.getUrl().length() <= LONGEST_URL, "url may have " + LONGEST_URL + " characters");
+    require(receiver(asked.getUrl()).isPresent(), "url must be one address that begins with https:// or http://, without blanks");
+    require(asked.getName().length() <= LONGEST_NAME && asked.getName().equals(VisibleText.value(asked.getName())),
+        "name must be one line of at most " + LONGEST_NAME + " characters");
+    require(asked.getCaBytes().size() <= MOST_CA_BYTES, "ca may have 256 KiB");
+    try {
+      WebhookSettings checked = asked.toBuilder().setCaBytes(CertificateText.require(asked.getCaBytes())).build();
+      require(asked.getCa().isEmpty() || !checked.getCa().isEmpty(), "ca holds no certificate in PEM form");
+      return checked;
+    } catch (IllegalArgumentException wrong) {
+      throw Refusal.invalidArgument("ca " + wrong.getMessage());
+    }
+  }
+
+  /** The part of a URL that is no secret. Empty if nothing can be sent to it. */
+  private static Optional<String> receiver(String text) {
+    try {
+      URI url = new URI(text);
+      return url.getHost() == null || url.getPort() > LAST_PORT || !text.matches("https?://.*") ? Optional.empty()
+          : Optional.of(url.getScheme() + "://" + url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort()));
+    } catch (URISyntaxException wrong) {
+      return Optional.empty();
+    }
+  }
+
+  private static void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw Refusal.invalidArgument(otherwise);
+    }
+  }
+
+  @Override
+  public void getWebhook(GetWebhookRequest request, StreamObserver<GetWebhookResponse> observer) {
+    calls.read(observer, () -> view -> {
+      WebhookSettings settings = Webhook.settings(view.get(Table.SECRET, Webhook.SETTINGS));
+      return GetWebhookResponse.newBuilder().setReceiver(receiver(settings.getUrl()).orElse("")).setName(settings.getName())
+          .setState(Webhook.state(view.get(Table.SECRET, Webhook.STATE))).build();
+    });
+  }
+
+  @Override
+  public void testWebhook(TestWebhookRequest request, StreamObserver<TestWebhookResponse> observer) {
+    calls.read(observer, () -> view -> {
+      WebhookSettings settings = required(view);
+      Optional<String> error = sender.send(settings, Webhook.testText(settings), List.of()).join();
+      if (error.isPresent()) {
+        throw Refusal.failedPrecondition("the webhook takes no message: " + error.get());
+      }
+      return TestWebhookResponse.getDefaultInstance();
+    });
+  }
+}

@@ -1,0 +1,299 @@
+package io.swarmd.alerts;
+
+import io.swarmd.api.Node;
+import io.swarmd.api.Secret;
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.Volume;
+import io.swarmd.api.v1.Notice;
+import io.swarmd.api.v1.Problem;
+import io.swarmd.api.v1.WebhookSettings;
+import io.swarmd.api.v1.WebhookState;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.problem.ProblemRules;
+import io.swarmd.model.problem.ServiceProblems;
+import io.swarmd.model.problem.Webhook;
+import io.swarmd.model.secret.InternalSecrets;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.model.visibility.VisibleFields;
+import io.swarmd.store.Change;
+import io.swarmd.store.Index;
+import io.swarmd.store.Interest;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.Unit;
+import io.swarmd.store.control.Reconciler;
+import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.alerts.HiddenProblems;
+import io.swarmd.alerts.WebhookSender;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the beginning and the end of each problem to the webhook. A notice is stored before it is sent, and removed when the
+ * receiver has taken it, so a new leader goes on where the last one stopped. Without a webhook nothing wakes this loop.
+ */
+public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
+
+  private static final Logger log = LoggerFactory.getLogger(WebhookLoop.class);
+
+  /** One crash with a restart is no message. */
+  private static final Duration BEGINS_AFTER = Duration.ofSeconds(20);
+  /** A service that keeps crashing has one problem, not many. */
+  private static final Duration ENDS_AFTER = Duration.ofMinutes(1);
+  /** Changes gather for this long, so that what has one cause is one message. Receivers limit the rate, too. */
+  private static final Duration GATHER = Duration.ofSeconds(2);
+  /** No change shows that a manager is silent or a certificate overdue. */
+  private static final Duration SWARM_PERIOD = Duration.ofSeconds(20);
+  private static final Duration FIRST_RETRY = Duration.ofSeconds(5);
+  private static final Duration LAST_RETRY = Duration.ofMinutes(5);
+  /** Limits of the stored state. Further beginnings and ends wait for room. */
+  private static final int MOST_OPEN = 300;
+  private static final int MOST_PENDING = 100;
+
+  /** What is looked at. */
+  enum Subject { NODE, SERVICE, VOLUME, SWARM, MESSAGES }
+
+  record Key(Subject subject, String id) {}
+
+  private static final Key SWARM = new Key(Subject.SWARM, "");
+  private static final Key MESSAGES = new Key(Subject.MESSAGES, "");
+
+  /** @param gone since when it has not been there; empty while it is */
+  private record Seen(Problem problem, Instant first, Optional<Instant> gone) {}
+
+  private record Answer(WebhookSettings to, long lastNumber, Optional<String> error) {}
+
+  private final WebhookSender sender;
+  private final ManagerGroup managers;
+  private final HiddenProblems hidden;
+  private final Queue<Answer> answers = new ConcurrentLinkedQueue<>();
+  /** By the id of the problem. */
+  private final Map<String, Seen> seen = new TreeMap<>();
+  private final Map<Key, Set<String>> found = new HashMap<>();
+  private Runnable wake = () -> { };
+  private boolean sending;
+  /** The last answer, until it is stored. */
+  private Optional<Answer> answer = Optional.empty();
+  private Instant nextSend = Instant.MIN;
+  private Duration retry = FIRST_RETRY;
+
+  public WebhookLoop(WebhookSender sender, ManagerGroup managers, HiddenProblems hidden) {
+    this.sender = sender;
+    this.managers = managers;
+    this.hidden = hidden;
+  }
+
+  @Override
+  public String name() {
+    return "webhook";
+  }
+
+  @Override
+  public Interest interest() {
+    return Interest.in(Table.NODE, Table.SERVICE, Table.TASK, Table.VOLUME, Table.SECRET)
+        .lookingUp(Table.NETWORK, Table.RESOURCE, Table.EXTENSION, Table.CONFIG, Table.CLUSTER);
+  }
+
+  @Override
+  public boolean isWokenBy(Change<?> change, StoreView after) {
+    return change.object() instanceof Secret ? change.id().startsWith(Webhook.PREFIX) : isOn(after);
+  }
+
+  private static boolean isOn(StoreView view) {
+    return view.get(Table.SECRET, Webhook.SETTINGS).isPresent();
+  }
+
+  @Override
+  public void wakeBy(Runnable waker) {
+    wake = waker;
+  }
+
+  @Override
+  protected void restart(StoreView view, Instant now) {
+    seen.clear();
+    found.clear();
+    nextSend = Instant.MIN;
+    retry = FIRST_RETRY;
+    if (isOn(view)) {
+      // A new leader needs a while to see again what the last one saw.
+      Webhook.state(view.get(Table.SECRET, Webhook.STATE)).getOpenList()
+          .forEach(open -> seen.put(open.getId(), new Seen(open, now, Optional.of(now))));
+      view.all(Table.NODE).forEach(node -> enqueue(new Key(Subject.NODE, node.getId())));
+      view.all(Table.SERVICE).forEach(service -> enqueue(new Key(Subject.SERVICE, service.getId())));
+      view.all(Table.VOLUME).forEach(volume -> enqueue(new Key(Subject.VOLUME, volume.getId())));
+      enqueue(SWARM);
+      enqueue(MESSAGES);
+    }
+    woken(view, now);
+  }
+
+  @Override
+  protected void changed(Change<?> change, StoreView after, Instant now) {
+    if (!isWokenBy(change, after)) {
+      return;
+    }
+    Instant soon = now.plus(GATHER);
+    switch (change.object()) {
+      case Task task -> enqueueAt(new Key(Subject.SERVICE, task.getServiceId()), soon);
+      case Service service -> enqueueAt(new Key(Subject.SERVICE, service.getId()), soon);
+      case Volume volume -> enqueueAt(new Key(Subject.VOLUME, volume.getId()), soon);
+      case Node node -> {
+        enqueueAt(new Key(Subject.NODE, node.getId()), soon);
+        if (change.wasOrIs(Node.class, NodeFitness::down)) {
+          after.find(Index.TASK_BY_NODE, node.getId())
+              .forEach(task -> enqueueAt(new Key(Subject.SERVICE, task.getServiceId()), soon));
+        }
+      }
+      case Secret secret when secret.getId().equals(Webhook.SETTINGS) -> restart(after, now);
+      default -> enqueue(MESSAGES);
+    }
+  }
+
+  @Override
+  protected void woken(StoreView view, Instant now) {
+    for (Answer next = answers.poll(); next != null; next = answers.poll()) {
+      sending = false;
+      // It does not count for another receiver.
+      if (next.to().equals(Webhook.settings(view.get(Table.SECRET, Webhook.SETTINGS)))) {
+        answer = Optional.of(next);
+        nextSend = now.plus(next.error().isEmpty() ? GATHER : retry);
+        retry = next.error().isEmpty() ? FIRST_RETRY
+            : retry.multipliedBy(2).compareTo(LAST_RETRY) < 0 ? retry.multipliedBy(2) : LAST_RETRY;
+      }
+      enqueue(MESSAGES);
+    }
+  }
+
+  @Override
+  protected void reconcile(Key key, StoreView view, Instant now) {
+    if (!isOn(view)) {
+      answer = Optional.empty();
+      return;
+    }
+    switch (key.subject()) {
+      case NODE -> note(key, view.get(Table.NODE, key.id()).flatMap(ProblemRules::ofNode).stream().toList(), now);
+      case SERVICE -> note(key, view.get(Table.SERVICE, key.id()).flatMap(service -> ServiceProblems.of(service,
+          view.find(Index.TASK_BY_SERVICE, key.id()), id -> view.get(Table.NODE, id).map(NodeFitness::down).orElse(true)))
+          .stream().toList(), now);
+      case VOLUME -> note(key, view.get(Table.VOLUME, key.id())
+          .flatMap(volume -> ProblemRules.ofVolume(volume, id -> NodeName.of(view.get(Table.NODE, id), id))).stream().toList(),
+          now);
+      case SWARM -> {
+        note(key, ofSwarm(view, now), now);
+        enqueueAt(SWARM, now.plus(SWARM_PERIOD));
+      }
+      case MESSAGES -> messages(view, now);
+    }
+  }
+
+  private List<Problem> ofSwarm(StoreView view, Instant now) {
+    List<Problem> all = new ArrayList<>(hidden.find(view, view, now));
+    List<ManagerGroup.Member> members = managers.members();
+    ProblemRules.ofManagers(members.size(), members.stream().filter(member -> !member.reachable())
+        .flatMap(member -> view.get(Table.NODE, member.nodeId()).stream()).toList()).ifPresent(all::add);
+    ProblemRules.ofUpgrade(view.all(Table.NODE)).ifPresent(all::add);
+    return all;
+  }
+
+  private void note(Key key, List<Problem> problems, Instant now) {
+    Map<String, Problem> present = new HashMap<>();
+    for (Problem problem : problems) {
+      Instant from = WireTime.instant(problem.getCountsFrom());
+      if (from.isAfter(now)) {
+        enqueueAt(key, from);
+      } else {
+        // Messages leave the swarm.
+        present.put(problem.getId(), problem.toBuilder().setText(VisibleFields.withoutOutput(problem.getText())).build());
+      }
+    }
+    Set<String> before = found.getOrDefault(key, Set.of());
+    before.stream().filter(id -> !present.containsKey(id))
+        .forEach(id -> seen.computeIfPresent(id, (_, last) -> new Seen(last.problem(), last.first(), Optional.of(now))));
+    present.forEach((id, problem) ->
+        seen.put(id, new Seen(problem, seen.containsKey(id) ? seen.get(id).first() : now, Optional.empty())));
+    found.compute(key, (_, _) -> present.isEmpty() ? null : Set.copyOf(present.keySet()));
+    if (!before.equals(present.keySet())) {
+      enqueueAt(MESSAGES, now.plus(GATHER));
+    }
+  }
+
+  private void messages(StoreView view, Instant now) {
+    Optional<Secret> stored = view.get(Table.SECRET, Webhook.STATE);
+    WebhookState before = Webhook.state(stored);
+    WebhookState after = withNotices(withAnswer(before, now), now);
+    if (!after.equals(before)) {
+      Secret next = InternalSecrets.with(Webhook.STATE, after, stored);
+      write(MESSAGES, Unit.of(Webhook.STATE, new Unit.Require("a webhook is set", WebhookLoop::isOn),
+          stored.isPresent() ? new Unit.Update<>(Table.SECRET, next) : new Unit.Create<>(Table.SECRET, next)));
+      return;
+    }
+    answer = Optional.empty();
+    if (before.getPendingCount() > 0 && !sending) {
+      if (now.isBefore(nextSend)) {
+        enqueueAt(MESSAGES, nextSend);
+      } else {
+        send(Webhook.settings(view.get(Table.SECRET, Webhook.SETTINGS)), before);
+      }
+    }
+  }
+
+  private WebhookState.Builder withAnswer(WebhookState state, Instant now) {
+    WebhookState.Builder next = state.toBuilder();
+    answer.filter(last -> state.getPendingCount() > 0 && state.getPending(0).getNumber() <= last.lastNumber()).ifPresent(last -> {
+      next.setError(last.error().orElse(""));
+      if (last.error().isEmpty()) {
+        next.setLastSent(WireTime.timestamp(now)).clearPending()
+            .addAllPending(state.getPendingList().stream().filter(notice -> notice.getNumber() > last.lastNumber()).toList());
+      }
+    });
+    return next;
+  }
+
+  private WebhookState withNotices(WebhookState.Builder state, Instant now) {
+    Map<String, Problem> open = state.getOpenList().stream()
+        .collect(Collectors.toMap(Problem::getId, problem -> problem, (first, _) -> first, TreeMap::new));
+    for (Seen one : List.copyOf(seen.values())) {
+      String id = one.problem().getId();
+      boolean ends = one.gone().isPresent();
+      if (!ends && open.containsKey(id)) {
+        continue;
+      }
+      Instant due = one.gone().map(gone -> gone.plus(ENDS_AFTER)).orElse(one.first().plus(BEGINS_AFTER));
+      if (now.isBefore(due)) {
+        enqueueAt(MESSAGES, due.plus(GATHER));
+      } else if (ends && !open.containsKey(id)) {
+        seen.remove(id);
+      } else if (state.getPendingCount() < MOST_PENDING && (ends || open.size() < MOST_OPEN)) {
+        state.setLastNumber(state.getLastNumber() + 1).addPending(Notice.newBuilder().setNumber(state.getLastNumber())
+            .setProblem(one.problem()).setEnded(ends).setAt(WireTime.timestamp(now)));
+        open.compute(id, (_, _) -> ends ? null : one.problem());
+      }
+    }
+    return state.clearOpen().addAllOpen(open.values()).build();
+  }
+
+  private void send(WebhookSettings to, WebhookState state) {
+    List<Notice> notices = Webhook.nextMessage(to, state.getPendingList());
+    sending = true;
+    sender.send(to, Webhook.text(to, notices), notices).whenComplete((error, failure) -> {
+      Optional<String> why = failure == null ? error : Optional.of(failure.getClass().getSimpleName());
+      why.filter(text -> !text.equals(state.getError())).ifPresent(text -> log.warn("the webhook takes no message: {}", text));
+      answers.add(new Answer(to, notices.getLast().getNumber(), why));
+      wake.run();
+    });
+  }
+}

@@ -1,0 +1,2 @@
+/** Sends problems to the webhook. */
+package io.swarmd.alerts;

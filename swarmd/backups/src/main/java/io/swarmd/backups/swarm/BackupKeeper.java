@@ -1,0 +1,114 @@
+package io.swarmd.backups.swarm;
+
+import io.swarmd.api.v1.BackupSnapshot;
+import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.api.v1.KeptBackup;
+import io.swarmd.api.v1.KeptBackups;
+import io.swarmd.identity.file.DurableFile;
+import io.swarmd.identity.file.FileFailure;
+import io.swarmd.identity.lock.UnlockKey;
+import io.swarmd.model.backup.SwarmBackupRecord;
+import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.restic.Restic;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.backups.target.Targets;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Keeps backups of the swarm in a folder of this manager, or in a target. The oldest go only once a new one is whole. Calls block
+ * and are thread-safe.
+ *
+ * @param restic runs restic for a target
+ */
+public record BackupKeeper(Path folder, Function<BackupTarget, Restic> restic) {
+
+  /** The tag of the snapshots in a target, and the one file in each. */
+  private static final String TAG = "--tag=swarm";
+  private static final String FILE = "swarm.backup";
+  private static final DateTimeFormatter NAME =
+      DateTimeFormatter.ofPattern("'swarm-'uuuuMMdd-HHmmss'.backup'").withZone(ZoneOffset.UTC);
+  private static final Pattern OWN = Pattern.compile("swarm-\\d{8}-\\d{6}\\.backup");
+
+  /** @param target empty for the folder */
+  public KeptBackups keep(String target, StoreView view, Function<UnlockKey, Iterator<byte[]>> backup, Instant now)
+      throws IOException {
+    String key = SwarmBackupRecord.key(view.get(Table.SECRET, SwarmBackupRecord.KEY_ID));
+    if (key.isEmpty()) {
+      throw new IOException("the swarm has no restore key yet");
+    }
+    Iterator<byte[]> frames = backup.apply(UnlockKey.parse(key));
+    return KeptBackups.newBuilder().addAllBackups(target.isEmpty() ? inFolder(frames, now) : inTarget(frames, view,
+        Targets.named(target, view).filter(_ -> Targets.team(target, view).isEmpty())
+            .orElseThrow(() -> new IOException("the admins have no target " + target)))).build();
+  }
+
+  private static void write(Iterator<byte[]> frames, OutputStream output) throws IOException {
+    while (frames.hasNext()) {
+      output.write(frames.next());
+    }
+  }
+
+  private synchronized List<KeptBackup> inFolder(Iterator<byte[]> frames, Instant now) throws IOException {
+    Path made = folder.resolve(NAME.format(now));
+    Path unfinished = folder.resolve(".unfinished");
+    try {
+      Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+      try (FileOutputStream output = new FileOutputStream(unfinished.toFile())) {
+        Files.setPosixFilePermissions(unfinished, PosixFilePermissions.fromString(DurableFile.PRIVATE));
+        write(frames, output);
+        output.getFD().sync();
+      }
+      DurableFile.rename(unfinished, made);
+    } catch (IOException failure) {
+      // The log needs the room.
+      Files.deleteIfExists(unfinished);
+      throw new IOException("cannot write to " + folder + ": " + FileFailure.of(failure), failure);
+    }
+    List<Path> files;
+    try (Stream<Path> all = Files.list(folder)) {
+      // The new one comes last, also after the clock was set back.
+      files = all.filter(file -> OWN.matcher(file.getFileName().toString()).matches())
+          .sorted(Comparator.<Path, Boolean>comparing(made::equals).thenComparing(Comparator.naturalOrder())).toList();
+    }
+    int old = Math.max(0, files.size() - SwarmBackupRecord.KEPT);
+    for (Path file : files.subList(0, old)) {
+      Files.delete(file);
+    }
+    return files.stream().skip(old).map(file -> file.getFileName().toString()).map(name -> KeptBackup.newBuilder().setName(name)
+        .setTakenAt(WireTime.timestamp(NAME.parse(name, Instant::from))).build()).toList();
+  }
+
+  private List<KeptBackup> inTarget(Iterator<byte[]> frames, StoreView view, BackupTarget target) throws IOException {
+    // Several swarms may share a target, and no volume has such a name.
+    String host = "--host=swarm@" + view.all(Table.CLUSTER).stream().map(Cluster::getId).findFirst().orElse("");
+    Restic there = restic.apply(target);
+    there.prepare();
+    there.save(FILE, output -> write(frames, output), host, TAG);
+    try {
+      there.run("forget", "--quiet", "--prune", "--group-by=host", "--keep-last=" + SwarmBackupRecord.KEPT, host, TAG);
+    } catch (Restic.Failure failure) {
+      // A volume's backup may hold the repository for hours. The next run tidies up.
+      if (failure.reason() != Restic.Reason.LOCKED) {
+        throw failure;
+      }
+    }
+    List<BackupSnapshot> kept = there.snapshots(host, TAG);
+    return kept.stream().skip(Math.max(0, kept.size() - SwarmBackupRecord.KEPT)).map(snapshot ->
+        KeptBackup.newBuilder().setName(VolumeBackup.shortId(snapshot.getId())).setTakenAt(snapshot.getTime()).build()).toList();
+  }
+}

@@ -1,0 +1,194 @@
+package io.swarmd.backups.swarm;
+
+import static io.swarmd.model.backup.SwarmBackupRecord.id;
+
+import io.swarmd.api.Resource;
+import io.swarmd.api.v1.BackupPlace;
+import io.swarmd.api.v1.KeptBackups;
+import io.swarmd.api.v1.SwarmBackupState;
+import io.swarmd.loop.FailureCause;
+import io.swarmd.model.access.Policy;
+import io.swarmd.model.backup.SwarmBackupRecord;
+import io.swarmd.model.backup.TargetSecrets;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.text.VisibleText;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.store.Change;
+import io.swarmd.store.Interest;
+import io.swarmd.store.Outcome;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.Unit;
+import io.swarmd.backups.target.Targets;
+import io.swarmd.store.control.Reconciler;
+import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.group.ManagerGroup.Member;
+import io.swarmd.store.release.UpgradeGate;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has each manager keep backups of the swarm, and one of them send backups to each target of the admins. Every place has its own
+ * times, so one that is down holds up no other. A backup whose result was lost with a leader is made again.
+ */
+public final class SwarmBackups extends Reconciler<String> {
+
+  private static final Logger log = LoggerFactory.getLogger(SwarmBackups.class);
+  private static final String KEY = SwarmBackupRecord.ID;
+  /** A swarm that was just created has nothing to lose. */
+  private static final Duration FIRST_AFTER = Duration.ofMinutes(10);
+  /** Raft's members change without a change in the store. */
+  private static final Duration LOOK = Duration.ofHours(1);
+  private static final int LONGEST_ERROR = 400;
+
+  /** @param requests how many there were when it began */
+  private record Run(long requests, Instant began, CompletableFuture<KeptBackups> answer) {}
+
+  private final ManagerGroup managers;
+  private final BackupKeepers keepers;
+  private final SecureRandom secrets;
+  /** By place, until the result is stored. */
+  private final Map<String, Run> runs = new HashMap<>();
+  private Instant first = Instant.MAX;
+  private Runnable wake = () -> { };
+
+  public SwarmBackups(ManagerGroup managers, BackupKeepers keepers, SecureRandom secrets) {
+    this.managers = managers;
+    this.keepers = keepers;
+    this.secrets = secrets;
+  }
+
+  @Override
+  public String name() {
+    return "swarm-backups";
+  }
+
+  @Override
+  public Interest interest() {
+    return Interest.in(Table.RESOURCE, Table.SECRET, Table.NODE).lookingUp(Table.EXTENSION);
+  }
+
+  @Override
+  public boolean isWokenBy(Change<?> change, StoreView after) {
+    return change.id().equals(KEY) || change.id().equals(Policy.ID) || TargetSecrets.is(change.object())
+        || UpgradeGate.isChangedBy(change);
+  }
+
+  @Override
+  public void wakeBy(Runnable waker) {
+    wake = waker;
+  }
+
+  @Override
+  protected void restart(StoreView view, Instant now) {
+    first = now.plus(FIRST_AFTER);
+    enqueue(KEY);
+  }
+
+  @Override
+  protected void changed(Change<?> change, StoreView after, Instant now) {
+    if (isWokenBy(change, after)) {
+      enqueue(KEY);
+    }
+  }
+
+  @Override
+  protected void woken(StoreView view, Instant now) {
+    enqueue(KEY);
+  }
+
+  @Override
+  protected void reconcile(String key, StoreView view, Instant now) {
+    if (keepers == BackupKeepers.NONE) {
+      return;
+    }
+    Optional<Resource> stored = view.get(Table.RESOURCE, SwarmBackupRecord.ID);
+    SwarmBackupState before = SwarmBackupRecord.read(stored);
+    if (before.getPlacesCount() == 0 && before.getRequests() == 0 && now.isBefore(first)) {
+      enqueueAt(KEY, first);
+      return;
+    }
+    if (view.get(Table.SECRET, SwarmBackupRecord.KEY_ID).isEmpty()) {
+      write(KEY, Unit.of(KEY, new Unit.Create<>(Table.SECRET, SwarmBackupRecord.newKey(secrets))));
+      return;
+    }
+    Map<String, Run> ended = new HashMap<>(runs);
+    ended.values().removeIf(run -> !run.answer.isDone());
+    SwarmBackupState after = before.toBuilder().clearPlaces().addAllPlaces(places(before, view, now).stream()
+        .map(place -> ended.containsKey(id(place)) ? withResult(place, ended.get(id(place))) : place).toList()).build();
+    if (!after.equals(before)) {
+      write(KEY, new Unit(KEY, Unit.storing(SwarmBackupRecord.with(after, stored), SwarmBackupRecord.EXTENSION, view)));
+      return;
+    }
+    runs.keySet().removeAll(ended.keySet());
+    enqueueAt(KEY, now.plus(LOOK));
+    after.getPlacesList().stream().filter(place -> !runs.containsKey(id(place))).forEach(place -> {
+      Instant next = SwarmBackupRecord.nextTry(place, after.getRequests(), now);
+      if (next.isAfter(now)) {
+        enqueueAt(KEY, next);
+      } else {
+        begin(place, after.getRequests(), now);
+      }
+    });
+  }
+
+  @Override
+  protected void settled(String key, Outcome outcome, Instant now) {
+    if (outcome instanceof Outcome.Committed) {
+      enqueue(KEY);
+    }
+  }
+
+  /** The places of now, with what is known of them. A team's target gets nothing: a backup has the secrets of all. */
+  private List<BackupPlace> places(SwarmBackupState known, StoreView view, Instant now) {
+    Stream<BackupPlace> ofManagers = managers.members().stream().map(Member::nodeId).distinct()
+        .map(id -> BackupPlace.newBuilder().setNodeId(id).setName(NodeName.of(view.get(Table.NODE, id), id)).build())
+        .sorted(Comparator.comparing(BackupPlace::getName).thenComparing(BackupPlace::getNodeId));
+    Stream<BackupPlace> ofTargets = Targets.ofTeam("", view).stream()
+        .map(target -> BackupPlace.newBuilder().setName(target.getName()).build());
+    return Stream.concat(ofManagers, ofTargets).map(place -> known.getPlacesList().stream()
+        .filter(old -> id(old).equals(id(place))).findFirst().map(old -> old.toBuilder().setName(place.getName()))
+        .orElseGet(() -> place.toBuilder().setDueAt(WireTime.timestamp(now))).build()).toList();
+  }
+
+  private static BackupPlace withResult(BackupPlace place, Run run) {
+    BackupPlace.Builder tried = place.toBuilder().setRequests(run.requests).setTriedAt(WireTime.timestamp(run.began));
+    return run.answer.handle((kept, failure) -> failure != null ? tried.setError(reason(failure))
+        : tried.clearError().clearBackups().addAllBackups(kept.getBackupsList())
+            .setDueAt(WireTime.timestamp(run.began.plus(SwarmBackupRecord.PERIOD)))).join().build();
+  }
+
+  private static String reason(Throwable failure) {
+    Throwable cause = FailureCause.of(failure);
+    String text = VisibleText.value(Objects.requireNonNullElse(cause.getMessage(), cause.toString()))
+        .replaceFirst("^target \\S+: ", ""); // the place is named beside it
+    return text.substring(0, Math.min(text.length(), LONGEST_ERROR));
+  }
+
+  private void begin(BackupPlace place, long requests, Instant now) {
+    // The leader sends to targets: it is known to run, and to have the latest state.
+    CompletableFuture<KeptBackups> answer = managers.members().stream()
+        .filter(member -> place.getNodeId().isEmpty() ? member.raftId() == managers.ownRaftId()
+            : member.nodeId().equals(place.getNodeId()))
+        .findFirst().map(member -> keepers.keep(member, place.getNodeId().isEmpty() ? place.getName() : ""))
+        .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException("it is no manager any more")));
+    runs.put(id(place), new Run(requests, now, answer));
+    answer.whenComplete((_, failure) -> {
+      if (failure != null && place.getError().isEmpty()) {
+        log.warn("the backup of the swarm to {} failed: {}", SwarmBackupRecord.describe(place), reason(failure));
+      }
+      wake.run();
+    });
+  }
+}

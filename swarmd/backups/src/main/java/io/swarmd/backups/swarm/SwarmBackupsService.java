@@ -1,0 +1,88 @@
+package io.swarmd.backups.swarm;
+
+import io.grpc.stub.StreamObserver;
+import io.swarmd.api.Resource;
+import io.swarmd.api.v1.BackupKeys;
+import io.swarmd.api.v1.GetBackupKeysRequest;
+import io.swarmd.api.v1.ListSwarmBackupsRequest;
+import io.swarmd.api.v1.RequestSwarmBackupRequest;
+import io.swarmd.api.v1.SwarmBackupState;
+import io.swarmd.api.v1.SwarmBackupsGrpc;
+import io.swarmd.controlapi.call.Calls;
+import io.swarmd.loop.Environment;
+import io.swarmd.model.backup.SwarmBackupRecord;
+import io.swarmd.model.release.Need;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.store.Store;
+import io.swarmd.store.StoreException;
+import io.swarmd.store.Table;
+import io.swarmd.store.Transaction;
+import io.swarmd.backups.target.Targets;
+import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.release.UpgradeGate;
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
+
+/** The calls for the backups that managers make of the swarm, on the leader. They are for admins. */
+public final class SwarmBackupsService extends SwarmBackupsGrpc.SwarmBackupsImplBase {
+
+  private final Environment environment;
+  private final Calls calls;
+  private final SecureRandom secrets = new SecureRandom();
+
+  /** @param workers compute and send the responses */
+  public SwarmBackupsService(Environment environment, Store store, ManagerGroup managers, Executor workers) {
+    this.environment = environment;
+    this.calls = new Calls(environment, store, managers, workers);
+  }
+
+  @Override
+  public void listSwarmBackups(ListSwarmBackupsRequest request, StreamObserver<SwarmBackupState> observer) {
+    calls.read(observer, () -> view -> SwarmBackupRecord.read(view.get(Table.RESOURCE, SwarmBackupRecord.ID)));
+  }
+
+  @Override
+  public void requestSwarmBackup(RequestSwarmBackupRequest request, StreamObserver<SwarmBackupState> observer) {
+    calls.write(observer, () -> tx -> {
+      requireNewManagers(tx);
+      return change(tx, state -> state.setRequests(state.getRequests() + 1));
+    });
+  }
+
+  /** It writes, so the audit log says who got the keys. */
+  @Override
+  public void getBackupKeys(GetBackupKeysRequest request, StreamObserver<BackupKeys> observer) {
+    calls.write(observer, () -> tx -> {
+      change(tx, state -> state.setKeysShownAt(WireTime.timestamp(environment.now())));
+      return BackupKeys.newBuilder().setRestoreKey(SwarmBackupRecord.key(tx.get(Table.SECRET, SwarmBackupRecord.KEY_ID)))
+          .addAllTargets(Targets.ofTeam("", tx)).build();
+    });
+  }
+
+  /** Beside an older manager no backup is made. The keys of earlier ones are still shown. */
+  private static void requireNewManagers(Transaction tx) {
+    UpgradeGate.refusal(tx, Need.SWARM_BACKUPS).ifPresent(why -> {
+      throw new StoreException(StoreException.Reason.OLDER_MANAGERS, why);
+    });
+  }
+
+  private SwarmBackupState change(Transaction tx, UnaryOperator<SwarmBackupState.Builder> change) {
+    if (tx.get(Table.SECRET, SwarmBackupRecord.KEY_ID).isEmpty()) {
+      requireNewManagers(tx);
+      tx.create(Table.SECRET, SwarmBackupRecord.newKey(secrets));
+    }
+    if (tx.get(Table.EXTENSION, SwarmBackupRecord.ID).isEmpty()) {
+      tx.create(Table.EXTENSION, SwarmBackupRecord.EXTENSION);
+    }
+    Optional<Resource> stored = tx.get(Table.RESOURCE, SwarmBackupRecord.ID);
+    SwarmBackupState state = change.apply(SwarmBackupRecord.read(stored).toBuilder()).build();
+    if (stored.isEmpty()) {
+      tx.create(Table.RESOURCE, SwarmBackupRecord.with(state, stored));
+    } else {
+      tx.update(Table.RESOURCE, SwarmBackupRecord.with(state, stored));
+    }
+    return state;
+  }
+}

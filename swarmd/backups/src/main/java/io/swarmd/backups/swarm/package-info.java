@@ -1,0 +1,2 @@
+/** Has managers back the swarm up. */
+package io.swarmd.backups.swarm;

@@ -1,0 +1,211 @@
+package io.swarmd.backups.target;
+
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.swarmd.api.Node;
+import io.swarmd.api.v1.AddBackupTargetRequest;
+import io.swarmd.api.v1.AddBackupTargetResponse;
+import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.api.v1.BackupTargetsGrpc;
+import io.swarmd.api.v1.ListBackupTargetsRequest;
+import io.swarmd.api.v1.ListBackupTargetsResponse;
+import io.swarmd.api.v1.RemoveBackupTargetRequest;
+import io.swarmd.api.v1.RemoveBackupTargetResponse;
+import io.swarmd.api.v1.User;
+import io.swarmd.controlapi.call.Calls;
+import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.loop.Environment;
+import io.swarmd.model.access.Rights;
+import io.swarmd.model.backup.TargetSecrets;
+import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.release.Need;
+import io.swarmd.model.text.VisibleText;
+import io.swarmd.proto.CallingUser;
+import io.swarmd.restic.Restic;
+import io.swarmd.store.Store;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.Transaction;
+import io.swarmd.store.access.StoredPolicy;
+import io.swarmd.backups.target.Targets;
+import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.release.UpgradeGate;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/** Adds, lists and removes the targets of backups, on the leader. Members do so for those of their teams. */
+public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsImplBase {
+
+  /** For each run of restic. Somebody waits, and a call has a minute. */
+  public static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  /** No quota counts them. */
+  private static final int MOST_OF_TEAM = 20;
+  /** Each restic takes about 100 MB, and members can start them. */
+  private static final Semaphore TURNS = new Semaphore(4, true);
+
+  private final Calls calls;
+  private final Store store;
+  private final Executor workers;
+  private final Restic.Folders folders;
+  private final StoredPolicy policy = new StoredPolicy();
+
+  /** Work with restic on this manager. */
+  public interface ResticWork<T> {
+
+    T run() throws IOException;
+  }
+
+  /** @param workers compute and send the responses, and wait for restic */
+  public BackupTargetsService(Environment environment, Store store, ManagerGroup managers, Executor workers,
+      Restic.Folders folders) {
+    this.calls = new Calls(environment, store, managers, workers);
+    this.store = store;
+    this.workers = workers;
+    this.folders = folders;
+  }
+
+  /** Blocks, and turns a failure into a refusal. */
+  public static <T> T withRestic(ResticWork<T> work) {
+    return withRestic(TURNS, work);
+  }
+
+  /** @param turns limits how many run at once */
+  public static <T> T withRestic(Semaphore turns, ResticWork<T> work) {
+    if (!Restic.isInstalled()) {
+      throw Refusal.failedPrecondition(Restic.MISSING + " on the leader: install it on all managers");
+    }
+    try {
+      if (!turns.tryAcquire(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        throw Refusal.of(Status.RESOURCE_EXHAUSTED, "the leader is busy with other backups: try again later");
+      }
+      try {
+        return work.run();
+      } finally {
+        turns.release();
+      }
+    } catch (IOException failure) {
+      throw Refusal.failedPrecondition(String.valueOf(failure.getMessage()));
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw Refusal.of(Status.UNAVAILABLE, "this manager is stopping");
+    }
+  }
+
+  /** Checks before anything is looked up, so that no error says whether others have such a target. */
+  private void checkOwn(String name) {
+    Optional<User> user = CallingUser.current();
+    Rights rights = policy.rightsOf(user, store.view());
+    if (!rights.owns(TargetSecrets.owner(name))) {
+      throw Refusal.denied(user.orElseThrow(), "change backup target " + VisibleText.value(name)
+          + ": the names of a team's targets begin with one of its stacks and _");
+    }
+  }
+
+  @Override
+  public void addBackupTarget(AddBackupTargetRequest request, StreamObserver<AddBackupTargetResponse> observer) {
+    calls.writeAsync(observer, () -> {
+      BackupTarget asked = request.getTarget();
+      TargetSecrets.validate(asked).ifPresent(problem -> {
+        throw Refusal.invalidArgument(problem);
+      });
+      checkOwn(asked.getName());
+      Optional<User> user = CallingUser.current();
+      if (TargetSecrets.folder(asked).isPresent() && !policy.rightsOf(user, store.view()).admin()) {
+        throw Refusal.denied(user.orElseThrow(), "make a folder of a node a backup target: that is for admins");
+      }
+      return _ -> {
+        BackupTarget target = withNode(asked, store.view());
+        // Also before the repository is created, which cannot be undone.
+        checkRoom(target.getName(), store.view());
+        return CompletableFuture.supplyAsync(() -> withRestic(() -> open(target)), workers).thenApply(created -> tx -> {
+          Transaction all = Calls.unfiltered(tx);
+          checkRoom(target.getName(), all);
+          all.create(Table.SECRET, TargetSecrets.secret(target));
+          return AddBackupTargetResponse.newBuilder().setCreated(created).build();
+        });
+      };
+    });
+  }
+
+  /** A folder stays with the node that has the name now. Any machine that joins later could claim that name. */
+  private static BackupTarget withNode(BackupTarget asked, StoreView view) {
+    return TargetSecrets.folder(asked).map(folder -> BackupTarget.newBuilder().setName(asked.getName())
+            .setRepository(asked.getRepository()).setPassword(asked.getPassword()).setNodeId(node(folder.node(), view).getId()))
+        .orElseGet(() -> asked.toBuilder().clearNodeId()).build();
+  }
+
+  private static Node node(String name, StoreView view) {
+    List<Node> named = view.get(Table.NODE, name).map(List::of)
+        .orElseGet(() -> view.all(Table.NODE).stream().filter(node -> NodeName.of(node).equals(name)).toList());
+    List<Node> up = named.stream().filter(node -> !NodeFitness.down(node)).toList();
+    if (up.size() != 1) {
+      throw named.isEmpty() ? Refusal.notFound("node", name) : Refusal.failedPrecondition(up.isEmpty()
+          ? "node " + name + " is down" : "several nodes are called " + name + ": write the id of one");
+    }
+    if (NetworkCarrier.of(up.getFirst()) == NetworkCarrier.DOCKER_ENGINE) {
+      throw Refusal.failedPrecondition("node " + name + " is a stock Docker Engine: only a node with swarmd can keep backups");
+    }
+    return up.getFirst();
+  }
+
+  private static void checkRoom(String name, StoreView view) {
+    UpgradeGate.refusal(view, Need.BACKUPS).ifPresent(why -> {
+      throw Refusal.failedPrecondition(why);
+    });
+    if (view.get(Table.SECRET, TargetSecrets.id(name)).isPresent()) {
+      throw Refusal.alreadyExists("backup target " + name + " exists");
+    }
+    String team = Targets.team(name, view);
+    if (!team.isEmpty() && Targets.ofTeam(team, view).size() >= MOST_OF_TEAM) {
+      throw Refusal.of(Status.PERMISSION_DENIED, "team " + team + " may not have more than " + MOST_OF_TEAM + " backup targets");
+    }
+  }
+
+  private boolean open(BackupTarget target) throws IOException {
+    try {
+      return new Restic(target, PATIENCE, folders).openOrCreate();
+    } catch (Restic.Failure failure) {
+      throw failure.reason() != Restic.Reason.WRONG_PASSWORD ? failure
+          : new IOException("there is a repository already, with another password: give that as RESTIC_PASSWORD", failure);
+    }
+  }
+
+  @Override
+  public void listBackupTargets(ListBackupTargetsRequest request, StreamObserver<ListBackupTargetsResponse> observer) {
+    calls.read(observer, () -> {
+      Optional<User> user = CallingUser.current();
+      return _ -> {
+        StoreView all = store.view();
+        Rights rights = policy.rightsOf(user, all);
+        ListBackupTargetsResponse.Builder response = ListBackupTargetsResponse.newBuilder();
+        Targets.all(all).stream().filter(target -> rights.seesAll() || rights.owns(TargetSecrets.owner(target.getName())))
+            .forEach(target -> response.addTargetsBuilder().setName(target.getName()).setRepository(target.getRepository())
+                .setTeam(Targets.team(target.getName(), all))
+                .setAddedAt(all.get(Table.SECRET, TargetSecrets.id(target.getName())).orElseThrow().getMeta().getCreatedAt()));
+        return response.build();
+      };
+    });
+  }
+
+  @Override
+  public void removeBackupTarget(RemoveBackupTargetRequest request, StreamObserver<RemoveBackupTargetResponse> observer) {
+    calls.write(observer, () -> {
+      checkOwn(request.getName());
+      return tx -> {
+        Transaction all = Calls.unfiltered(tx);
+        all.delete(Table.SECRET, all.get(Table.SECRET, TargetSecrets.id(request.getName()))
+            .orElseThrow(() -> Refusal.notFound("backup target", VisibleText.value(request.getName()))).getId());
+        return RemoveBackupTargetResponse.getDefaultInstance();
+      };
+    });
+  }
+}

@@ -1,0 +1,100 @@
+package io.swarmd.backups.volume;
+
+import io.swarmd.api.Node;
+import io.swarmd.api.Resource;
+import io.swarmd.api.Service;
+import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.api.v1.VolumeBackupPlan;
+import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.backups.target.Targets;
+import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.text.VisibleText;
+import io.swarmd.store.Index;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.access.Teams;
+import io.swarmd.store.home.Homes;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds what a volume's backups need. Pure. */
+public final class BackedUpVolumes {
+
+  private BackedUpVolumes() {}
+
+  public static Optional<VolumeBackupState> state(String volume, StoreView view) {
+    return view.get(Table.RESOURCE, VolumeBackup.id(volume)).flatMap(VolumeBackup::of);
+  }
+
+  /** For {@code volume ls}; empty if there is nothing to say. */
+  public static String status(String volume, StoreView view, Instant now) {
+    int end = volume.lastIndexOf(VolumeBackup.BEFORE);
+    return state(volume, view).map(state -> VolumeBackup.status(state, now))
+        .or(() -> end < 0 ? Optional.empty() : state(volume.substring(0, end), view).stream()
+            .flatMap(state -> state.getReplacedList().stream()).filter(data -> data.getVolume().equals(volume)).findFirst()
+            .filter(_ -> Homes.named(volume, view).isEmpty())
+            .map(data -> "left by a restore, stays until " + Instant.ofEpochSecond(data.getUntil().getSeconds())))
+        .orElse("");
+  }
+
+  public static Collection<Resource> resources(StoreView view) {
+    return view.find(Index.RESOURCE_BY_KIND, Index.kindKey(VolumeBackup.KIND));
+  }
+
+  /** The labels of the service that was changed last. A team that may only mount the volume has no say. */
+  public static Optional<VolumeBackupPlan> plan(String volume, StoreView view) {
+    return view.find(Index.SERVICE_BY_BACKUP, volume).stream().filter(service -> isOfOwner(service, volume, view))
+        .max(Comparator.comparingLong((Service service) -> service.getSpecVersion().getIndex()).thenComparing(Service::getId))
+        .map(service -> BackupLabels.of(service.getSpec()).get(volume));
+  }
+
+  /** Whether the service is one of the admins, or of the team that has the volume. */
+  public static boolean isOfOwner(Service service, String volume, StoreView view) {
+    return Teams.of(service, view).filter(team -> !team.getName().equals(Targets.team(volume, view))).isEmpty();
+  }
+
+  /**
+   * A volume has the targets of its owner, as its node gets their keys.
+   *
+   * @param name empty for the only one
+   */
+  public static Optional<BackupTarget> target(String volume, String name, StoreView view) {
+    List<BackupTarget> found = Targets.ofTeam(Targets.team(volume, view), view).stream()
+        .filter(target -> name.isEmpty() || target.getName().equals(name)).toList();
+    return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
+  }
+
+  /** Why {@link #target} finds none. */
+  public static String noTarget(String volume, String name, StoreView view) {
+    String team = Targets.team(volume, view);
+    String owner = team.isEmpty() ? "the admins have " : "team " + team + " has ";
+    return name.isEmpty() && !Targets.ofTeam(team, view).isEmpty()
+        ? owner + "several targets: name one by the label " + BackupLabels.TO + " or by --target"
+        : owner + ("no target " + VisibleText.value(name)).strip() + ": run \"swarmctl backup target add\"";
+  }
+
+  /** The node that has the volume. */
+  public static Optional<Node> home(String volume, StoreView view) {
+    return Homes.named(volume, view).flatMap(home -> view.get(Table.NODE, home.nodeId()));
+  }
+
+  /** Why no backup can be made; empty if one can be tried. */
+  public static Optional<String> obstacle(String volume, VolumeBackupPlan plan, StoreView view) {
+    if (target(volume, plan.getTarget(), view).isEmpty()) {
+      return Optional.of(noTarget(volume, plan.getTarget(), view));
+    }
+    return Homes.named(volume, view).isEmpty()
+        ? Optional.of("it has no home: run \"swarmctl volume home " + volume + " NODE\"")
+        : home(volume, view).flatMap(BackedUpVolumes::withoutRestic);
+  }
+
+  public static Optional<String> withoutRestic(Node node) {
+    return node.getDescription().getEngine().containsLabels(VolumeBackup.RESTIC_LABEL) ? Optional.empty()
+        : Optional.of("node " + NodeName.of(node) + " has no restic, or no swarmd that can run it for its Engine");
+  }
+}

@@ -1,0 +1,30 @@
+package io.swarmd.backups.volume;
+
+import io.swarmd.api.v1.LocalVolumesCall;
+import io.swarmd.api.v1.OpenConnection;
+import io.swarmd.api.v1.VolumeStepAnswer;
+import io.swarmd.api.v1.VolumeStepCall;
+import io.swarmd.dispatcher.connection.NodeRpc;
+import io.swarmd.dispatcher.move.NodeVolumeCalls;
+import io.swarmd.backups.volume.BackupNodes;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Asks nodes for the steps of backups, over this manager's connections. Thread-safe. */
+public record CalledBackupNodes(NodeRpc rpc) implements BackupNodes {
+
+  private static final Duration ANSWER = Duration.ofSeconds(30);
+
+  @Override
+  public CompletableFuture<VolumeStepAnswer> step(VolumeStepCall call) {
+    return rpc.call(OpenConnection.newBuilder().setNodeId(call.getRun().getNodeId()).setVolumeStep(call).build(), ANSWER)
+        .thenApply(answer -> NodeRpc.parse(VolumeStepAnswer.parser(), answer));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> remove(String nodeId, String volume) {
+    return new NodeVolumeCalls(rpc).ask(List.of(nodeId), LocalVolumesCall.newBuilder().addNames(volume).setRemove(true).build())
+        .thenApply(answers -> answers.get(nodeId).getError().isEmpty());
+  }
+}

@@ -1,0 +1,115 @@
+package io.swarmd.backups.volume;
+
+import io.swarmd.api.Node;
+import io.swarmd.api.Resource;
+import io.swarmd.api.v1.ReplacedData;
+import io.swarmd.api.v1.VolumeBackupPlan;
+import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.api.v1.VolumeRun;
+import io.swarmd.api.v1.VolumeRun.Step;
+import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.schedule.PlannedTimes;
+import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.Unit;
+import io.swarmd.backups.volume.BackedUpVolumes;
+import io.swarmd.store.home.Homes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** How the stored state of a volume's backups changes. Pure. */
+final class Runs {
+
+  /** How long data stays that a restore has replaced. */
+  static final Duration KEPT = Duration.ofDays(1);
+
+  private Runs() {}
+
+  /** Takes over the labels, and begins a backup that is due. One that is due during another run is left out. */
+  static Optional<Instant> plan(VolumeBackupState.Builder state, StoreView view, Instant now) {
+    Optional<VolumeBackupPlan> plan = BackedUpVolumes.plan(state.getVolume(), view);
+    if (plan.isEmpty()) {
+      state.clearPlan().clearTimes().clearOwed().clearObstacle();
+      return Optional.empty();
+    }
+    PlannedTimes times = PlannedTimes.of(state.getTimes(), BackupLabels.schedule(plan.get()), now);
+    if (!state.hasOwed() || !state.getTimes().getSince().equals(times.noted().getSince())) {
+      state.clearOwed();
+      times.due().or(times::next).map(WireTime::timestamp).ifPresent(state::setOwed);
+    }
+    state.setPlan(plan.get()).setTimes(times.noted())
+        .setObstacle(BackedUpVolumes.obstacle(state.getVolume(), plan.get(), view).orElse(""));
+    if (times.due().isPresent() && !state.hasRun() && state.getObstacle().isEmpty()) {
+      state.getRunBuilder().setId(times.due().get().toString()).setBegan(WireTime.timestamp(now))
+          .setStepBegan(WireTime.timestamp(now)).setPlan(plan.get().toBuilder()
+              .setTarget(BackedUpVolumes.target(state.getVolume(), plan.get().getTarget(), view).orElseThrow().getName()));
+    }
+    return times.next();
+  }
+
+  static void go(VolumeBackupState.Builder state, Step step, Instant now) {
+    state.getRunBuilder().setStep(step).setStepBegan(WireTime.timestamp(now));
+  }
+
+  /** The node has done its step. Returns what else has to be written with the state. */
+  static List<Unit.Write> done(VolumeBackupState.Builder state, StoreView view, Instant now) {
+    VolumeRun run = state.getRun();
+    switch (run.getStep()) {
+      case CHECK -> go(state, !run.getPlan().getHow().equals(BackupLabels.STOP) ? Step.SAVE
+          : VolumeTasks.of(state.getVolume(), run.getNodeId(), view).areBusy() ? Step.WAIT : Step.STOP, now);
+      case FETCH -> go(state, Step.STOP, now);
+      case SAVE -> {
+        state.setSaved(WireTime.timestamp(now)).clearOwed();
+        if (run.getPlan().getKeep().isEmpty()) {
+          end(state, "", now);
+        } else {
+          go(state, Step.TIDY, now);
+        }
+      }
+      case SWAP -> {
+        end(state, "", now);
+        return moveHome(state, view.get(Table.NODE, run.getNodeId()).orElseThrow(), view, now);
+      }
+      case WAIT, STOP, TIDY, UNRECOGNIZED -> end(state, "", now);
+    }
+    return List.of();
+  }
+
+  /** @param error empty if all went well */
+  static void end(VolumeBackupState.Builder state, String error, Instant now) {
+    VolumeRun run = state.getRunBuilder().setError(error).setEnded(WireTime.timestamp(now)).build();
+    state.clearRun();
+    if (!VolumeBackup.isRestore(run)) {
+      state.setLastBackup(run);
+      return;
+    }
+    // Before the swap it has only what was fetched. From then on it may have the old data.
+    state.setLastRestore(run).addReplacedBuilder().setNodeId(run.getNodeId()).setVolume(run.getSpare())
+        .setUntil(WireTime.timestamp(run.getStep() == Step.SWAP ? now.plus(KEPT) : now));
+  }
+
+  private static List<Unit.Write> moveHome(VolumeBackupState.Builder state, Node node, StoreView view, Instant now) {
+    String volume = state.getVolume();
+    Optional<Resource> stored = view.get(Table.RESOURCE, VolumeHome.id(volume));
+    Optional<VolumeHome> before = stored.flatMap(VolumeHome::of);
+    BackedUpVolumes.home(volume, view).filter(old -> !old.getId().equals(node.getId()))
+        .ifPresent(old -> state.addReplacedBuilder()
+        .setNodeId(old.getId()).setVolume(volume).setUntil(WireTime.timestamp(now.plus(KEPT))).setAway(NodeFitness.down(old)));
+    // It is other data now, so no copy from a move may count as an older one of it.
+    VolumeHome home = before.map(old -> old.forgotten(stored.get())).orElse(VolumeHome.undecided(volume)).on(node);
+    return Unit.storing(home.resource(stored), VolumeHome.EXTENSION, view);
+  }
+
+  /** Whether the data is to stay for good: a user has made it a home, or has given up the home that took its place. */
+  static boolean isTakenBack(ReplacedData data, String volume, StoreView view) {
+    Optional<VolumeHome> home = Homes.named(data.getVolume(), view);
+    return !data.getVolume().equals(volume) ? home.isPresent()
+        : home.filter(its -> !its.isForgotten() && !its.nodeId().equals(data.getNodeId())).isEmpty();
+  }
+}

@@ -1,0 +1,91 @@
+package io.swarmd.backups.volume;
+
+import io.swarmd.api.Mount;
+import io.swarmd.api.Node;
+import io.swarmd.api.RestartPolicy.RestartCondition;
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.UpdateStatus;
+import io.swarmd.api.v1.VolumeBackupPlan;
+import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.restart.RestartRule;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.orchestrator.work.Writes;
+import io.swarmd.store.Index;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.Unit;
+import io.swarmd.store.access.Teams;
+import io.swarmd.backups.volume.BackedUpVolumes;
+import io.swarmd.store.home.Homes;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The tasks that may use a volume now, on its home and on the node of a run. Pure. */
+record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
+
+  /** Tasks on a lost node are left out, as nobody can wait for them. Those of global services have other volumes. */
+  static VolumeTasks of(String volume, String nodeId, StoreView view) {
+    return new VolumeTasks(volume, Stream.concat(Stream.of(nodeId), BackedUpVolumes.home(volume, view).map(Node::getId).stream())
+        .distinct().filter(id -> view.get(Table.NODE, id).filter(node -> !NodeFitness.down(node)).isPresent())
+        .flatMap(id -> view.find(Index.TASK_BY_NODE, id).stream())
+        .filter(task -> TaskStates.onAgent(task) && mounts(task, volume, view).findAny().isPresent()).toList(), view);
+  }
+
+  private static Stream<Mount> mounts(Task task, String volume, StoreView view) {
+    return task.getSpec().getContainer().getMountsList().stream()
+        .filter(mount -> Homes.of(task, mount, view).filter(home -> home.name().equals(volume)).isPresent());
+  }
+
+  /** A job would lose its work by a stop, and an update would take it for a failure. */
+  boolean areBusy() {
+    return tasks.stream().anyMatch(task -> task.hasJobIteration() && TaskStates.wanted(task)
+        || service(task).map(service -> service.getUpdateStatus().getState())
+            .filter(state -> state == UpdateStatus.UpdateState.UPDATING || state == UpdateStatus.UpdateState.ROLLBACK_STARTED)
+            .isPresent());
+  }
+
+  /**
+   * A restart policy could take the stop for the end of a slot. There no task speaks for the slot, so it is filled as a new one.
+   */
+  List<Unit.Write> stop() {
+    List<Task> silenced = tasks.stream().filter(task -> TaskStates.wanted(task) && !task.hasJobIteration() && mayBeLast(task))
+        .flatMap(task -> view.find(Index.TASK_BY_SERVICE, task.getServiceId()).stream()
+            .filter(other -> other.getSlot() == task.getSlot() && !TaskStates.leaving(other)
+                && (other.getId().equals(task.getId()) || !TaskStates.wanted(other))))
+        .distinct().toList();
+    return Stream.concat(Writes.giveWay(silenced).stream(),
+        Writes.desire(tasks.stream().filter(task -> !silenced.contains(task)).toList(), TaskState.SHUTDOWN).stream()).toList();
+  }
+
+  private static boolean mayBeLast(Task task) {
+    RestartRule rule = RestartRule.of(task.getSpec());
+    return rule.condition() == RestartCondition.NONE || rule.counts();
+  }
+
+  private Optional<Service> service(Task task) {
+    return view.get(Table.SERVICE, task.getServiceId());
+  }
+
+  /**
+   * The task for a dump command: one that writes the volume, if there is one. A member's command gets no more than members may.
+   */
+  Optional<Task> forDump() {
+    return tasks.stream().filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING
+            && !task.hasJobIteration() && service(task).filter(service -> mayRunIn(task, service)).isPresent())
+        .min(Comparator.comparing((Task task) -> mounts(task, volume, view).allMatch(Mount::getReadonly))
+            .thenComparing(task -> task.getServiceAnnotations().getName()).thenComparingLong(Task::getSlot));
+  }
+
+  /** The command is that of the task's own service, so that no service lends its rights to the labels of another. */
+  private boolean mayRunIn(Task task, Service service) {
+    Optional<String> how = BackedUpVolumes.state(volume, view).map(state -> state.getRun().getPlan().getHow());
+    return Optional.ofNullable(BackupLabels.of(service.getSpec()).get(volume)).map(VolumeBackupPlan::getHow).equals(how)
+        && BackedUpVolumes.isOfOwner(service, volume, view)
+        && (Teams.refusalInside(task, view).isEmpty() || !Teams.mayBeOfMember(service, view));
+  }
+}

@@ -1,2 +1,0 @@
-/** The calls for the targets of backups, and for backups of volumes. */
-package io.swarmd.controlapi.backup;

@@ -1,2 +1,0 @@
-/** The calls for problems and the webhook. */
-package io.swarmd.controlapi.problem;

@@ -1,0 +1,101 @@
+package io.swarmd.routes;
+
+import io.swarmd.api.Placement;
+import io.swarmd.api.Secret;
+import io.swarmd.api.Service;
+import io.swarmd.api.Version;
+import io.swarmd.api.v1.DoorSettings;
+import io.swarmd.model.id.ObjectId;
+import io.swarmd.model.route.Door;
+import io.swarmd.model.route.DoorSecrets;
+import io.swarmd.model.secret.InternalSecrets;
+import io.swarmd.model.update.SpecChange;
+import io.swarmd.store.Change;
+import io.swarmd.store.Interest;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.Unit;
+import io.swarmd.store.control.Reconciler;
+import io.swarmd.store.route.RouteTable;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/**
+ * Creates the service of the doors with the first route, keeps its ports as the settings say, and removes it after the last
+ * route. The rest of its spec is the admins' to change. It has one key.
+ */
+public final class DoorService extends Reconciler<String> {
+
+  private final RandomGenerator ids;
+
+  public DoorService(RandomGenerator ids) {
+    this.ids = ids;
+  }
+
+  @Override
+  public String name() {
+    return "doors";
+  }
+
+  @Override
+  public Interest interest() {
+    return Interest.in(Table.SERVICE, Table.SECRET, Table.NETWORK, Table.RESOURCE);
+  }
+
+  @Override
+  public boolean isWokenBy(Change<?> change, StoreView after) {
+    return RouteTable.isChangedBy(change, after)
+        || change.wasOrIs(Service.class, service -> Door.is(service.getSpec().getAnnotations()));
+  }
+
+  @Override
+  protected void restart(StoreView view, Instant now) {
+    enqueue(Door.NAME);
+  }
+
+  @Override
+  protected void changed(Change<?> change, StoreView after, Instant now) {
+    if (isWokenBy(change, after)) {
+      enqueue(Door.NAME);
+    }
+  }
+
+  @Override
+  protected void reconcile(String key, StoreView view, Instant now) {
+    RouteTable table = RouteTable.of(view);
+    DoorSettings settings = table.settings();
+    Optional<Service> stored = RouteTable.door(view);
+    if (table.served().isEmpty()) {
+      stored.ifPresent(door -> write(key, new Unit(key, removal(door, settings, view))));
+    } else if (stored.isEmpty()) {
+      write(key, Unit.of(key, new Unit.Create<>(Table.SERVICE, Service.newBuilder().setId(ObjectId.next(ids))
+          .setSpec(Door.spec(settings)).setSpecVersion(Version.getDefaultInstance()).build())));
+    } else if (!hasPorts(stored.get(), settings)) {
+      write(key, Unit.of(key, new Unit.Update<>(Table.SERVICE, SpecChange.byManagers(stored.get(),
+          stored.get().getSpec().toBuilder().setEndpoint(Door.endpoint(settings)).build()))));
+    }
+  }
+
+  /** The docker command sorts the ports when it updates a service. */
+  private static boolean hasPorts(Service door, DoorSettings settings) {
+    return door.getSpec().getEndpoint().getPortsList().containsAll(Door.endpoint(settings).getPortsList());
+  }
+
+  /** The nodes that an admin has chosen also count for the next service. */
+  private static List<Unit.Write> removal(Service door, DoorSettings settings, StoreView view) {
+    List<Unit.Write> writes = new ArrayList<>();
+    writes.add(new Unit.Delete<>(Table.SERVICE, door.getId(), Table.SERVICE.version(door)));
+    view.get(Table.RESOURCE, door.getId()).ifPresent(history ->
+        writes.add(new Unit.Delete<>(Table.RESOURCE, history.getId(), Table.RESOURCE.version(history))));
+    Placement placement = door.getSpec().getTask().getPlacement();
+    if (!placement.equals(Door.spec(settings).getTask().getPlacement())) {
+      Optional<Secret> stored = view.get(Table.SECRET, DoorSecrets.SETTINGS);
+      Secret kept = InternalSecrets.with(DoorSecrets.SETTINGS, settings.toBuilder().setPlacement(placement).build(), stored);
+      writes.add(stored.isPresent() ? new Unit.Update<>(Table.SECRET, kept) : new Unit.Create<>(Table.SECRET, kept));
+    }
+    return writes;
+  }
+}

@@ -1,0 +1,177 @@
+package io.swarmd.routes;
+
+import io.swarmd.api.Node;
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.HostCertificate;
+import io.swarmd.api.v1.IssuedChain;
+import io.swarmd.api.v1.RouteStatus;
+import io.swarmd.model.constraint.ServiceConstraints;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.rollout.TaskRole;
+import io.swarmd.model.route.Door;
+import io.swarmd.model.route.DoorSecrets;
+import io.swarmd.model.route.HostNames;
+import io.swarmd.model.route.Route;
+import io.swarmd.model.route.RouteSecrets;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.store.Index;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.route.RouteTable;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Says for each route whether it works. A problem is followed by what to do (docs/reference/routes.md, 6). Pure. */
+public final class RouteHealth {
+
+  /** Begins the problem of a route that doors do not have. */
+  public static final String NOT_SERVED = "not served: ";
+
+  /** Begins the problem of a route whose service has no task. */
+  public static final String NO_TASK = "no task runs: ";
+
+  /** Nobody renews a user's own certificate. */
+  private static final Duration WARNING_BEFORE_END = Duration.ofDays(14);
+
+  private final StoreView view;
+  private final Instant now;
+  private final RouteTable table;
+  private final Map<String, String> certificates;
+  private final List<Task> doors;
+
+  public RouteHealth(StoreView view, Instant now) {
+    this.view = view;
+    this.now = now;
+    this.table = RouteTable.of(view);
+    this.certificates = table.certificates();
+    this.doors = RouteTable.door(view).stream().flatMap(door -> view.find(Index.TASK_BY_SERVICE, door.getId()).stream()).toList();
+  }
+
+  /** Warnings for the deploy of a service. */
+  public static Stream<String> advice(Service service, StoreView view) {
+    List<Route> routes = Route.of(service.getSpec().getAnnotations());
+    if (routes.isEmpty()) {
+      return Stream.empty();
+    }
+    boolean isFirstOrder = RouteTable.settings(view).getAcmeUrl().isEmpty()
+        && routes.stream().anyMatch(route -> !route.plain() && route.cert().isEmpty() && !HostNames.isLocal(route.host()))
+        && view.byIdPrefix(Table.SECRET, DoorSecrets.HOST_PREFIX).stream()
+            .allMatch(stored -> DoorSecrets.certificate(Optional.of(stored)).getIssued().getAcmeUrl().isEmpty());
+    return Stream.concat(noNodeForDoors(view).stream(), !isFirstOrder ? Stream.empty() : Stream.of(
+        "certificates are ordered from Let's Encrypt, whose terms you accept by this: https://letsencrypt.org/repository/"));
+  }
+
+  private static Optional<String> noNodeForDoors(StoreView view) {
+    ServiceConstraints constraints = ServiceConstraints.of(RouteTable.door(view).map(Service::getSpec)
+        .orElseGet(() -> Door.spec(RouteTable.settings(view))).getTask());
+    List<Node> nodes = view.all(Table.NODE).stream().filter(NodeFitness::holdsGlobalTasks).filter(constraints::met).toList();
+    if (nodes.isEmpty()) {
+      return Optional.of("no active node can run a door: activate a manager, or choose other nodes with \"docker service update "
+          + "--constraint-rm node.role==manager " + Door.NAME + "\"");
+    }
+    return nodes.stream().anyMatch(node -> Door.canRunOn(node.getDescription())) ? Optional.empty()
+        : Optional.of(Door.INSTALL + " on " + nodes.stream().map(NodeName::of).sorted().limit(5).collect(Collectors.joining(", "))
+            + ": routes need it");
+  }
+
+  /** In the order of their names. */
+  public List<RouteStatus> routes() {
+    Optional<String> ofDoors = table.served().isEmpty() || doors.stream().anyMatch(this::isOpen) ? Optional.empty()
+        : noNodeForDoors(view).or(() -> Optional.of("no door runs" + lastError(doors) + "; see \"docker service ps " + Door.NAME
+            + "\""));
+    List<RouteStatus> all = new ArrayList<>();
+    table.entries().forEach(entry -> all.add(status(entry, ofDoors)));
+    table.unreadable().forEach((service, why) -> all.add(of(service).setName("-").setProblem(NOT_SERVED + why).build()));
+    all.sort(Comparator.comparing(RouteStatus::getName).thenComparing(RouteStatus::getServiceName));
+    return all;
+  }
+
+  private boolean isOpen(Task door) {
+    return Door.isOpen(door) && isOnLiveNode(door);
+  }
+
+  private boolean isOnLiveNode(Task task) {
+    return view.get(Table.NODE, task.getNodeId()).filter(node -> !NodeFitness.down(node)).isPresent();
+  }
+
+  private static String lastError(List<Task> tasks) {
+    return tasks.stream().filter(task -> !task.getStatus().getErr().isEmpty())
+        .max(Comparator.comparingLong(task -> task.getMeta().getVersion().getIndex()))
+        .map(task -> ": " + task.getStatus().getErr()).orElse(" yet");
+  }
+
+  private static RouteStatus.Builder of(Service service) {
+    return RouteStatus.newBuilder().setServiceId(service.getId()).setServiceName(service.getSpec().getAnnotations().getName());
+  }
+
+  private RouteStatus status(RouteTable.Entry entry, Optional<String> ofDoors) {
+    Route route = entry.route();
+    RouteStatus.Builder status = of(entry.service()).setName(route.name())
+        .setTarget(route.redirect().isEmpty() ? "port " + entry.port() : "redirect to " + route.redirect());
+    if (!entry.problem().isEmpty()) {
+      return status.setProblem(NOT_SERVED + entry.problem()).build();
+    }
+    Optional<String> ofTasks = route.redirect().isEmpty() ? addTasks(entry, status) : Optional.empty();
+    Optional<String> ofCertificate = route.plain() ? Optional.empty() : certificates.get(route.host()).isEmpty()
+        ? addOrdered(route.host(), status) : addOwn(certificates.get(route.host()), status);
+    return status.setProblem(ofDoors.or(() -> ofTasks).or(() -> ofCertificate).orElse("")).build();
+  }
+
+  private Optional<String> addTasks(RouteTable.Entry entry, RouteStatus.Builder status) {
+    Service service = entry.service();
+    status.setTasks((int) view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
+        .filter(task -> task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task) && isOnLiveNode(task)
+            && TaskRole.of(service, task).getsTraffic()).count());
+    if (status.getTasks() == 0) {
+      return Optional.of(NO_TASK + "see \"docker service ps " + status.getServiceName() + "\"");
+    }
+    String networkId = entry.networkIds().getFirst();
+    return doors.stream().filter(this::isOpen).allMatch(door -> door.getNetworksList().stream()
+        .anyMatch(attachment -> attachment.getNetwork().getId().equals(networkId))) ? Optional.empty()
+        : Optional.of("a door waits for an address in the service's network: if it stays so, choose a larger subnet");
+  }
+
+  private Optional<String> addOwn(String secret, RouteStatus.Builder status) {
+    status.setIssuer("secret " + secret);
+    try {
+      Instant end = RouteSecrets.leaf(table.secret(secret).orElseThrow().getSpec().getData().toByteArray()).getNotAfter()
+          .toInstant();
+      status.setExpiresAt(WireTime.timestamp(end));
+      return Optional.of("the certificate " + (end.isBefore(now) ? "has expired" : "expires soon") + ": update secret " + secret)
+          .filter(_ -> end.isBefore(now.plus(WARNING_BEFORE_END)));
+    } catch (IllegalArgumentException unreadable) {
+      return Optional.of("secret " + secret + " " + unreadable.getMessage());
+    }
+  }
+
+  private Optional<String> addOrdered(String host, RouteStatus.Builder status) {
+    HostCertificate stored = DoorSecrets.certificate(view.get(Table.SECRET, DoorSecrets.idOf(host)));
+    if (!stored.hasIssued()) {
+      return Optional.of("no certificate yet");
+    }
+    IssuedChain issued = stored.getIssued();
+    boolean isLocal = issued.getAcmeUrl().isEmpty();
+    status.setIssuer(isLocal ? "swarm" : URI.create(issued.getAcmeUrl()).getHost()).setExpiresAt(issued.getNotAfter());
+    if (HostNames.isLocal(host)) {
+      return Optional.empty();
+    }
+    if (stored.hasNextTry() || (!isLocal && stored.getError().isEmpty())) {
+      status.setNextTry(stored.hasNextTry() ? stored.getNextTry() : stored.getRenewAt());
+    }
+    String state = isLocal ? "no public certificate yet"
+        : WireTime.instant(issued.getNotAfter()).isBefore(now) ? "the certificate has expired" : "the certificate is not renewed";
+    return stored.getError().isEmpty() ? Optional.of(state).filter(_ -> isLocal) : Optional.of(state + ": " + stored.getError());
+  }
+}

@@ -1,0 +1,197 @@
+package io.swarmd.routes;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.grpc.stub.StreamObserver;
+import io.swarmd.api.Secret;
+import io.swarmd.api.v1.DoorSettings;
+import io.swarmd.api.v1.HostCertificate;
+import io.swarmd.api.v1.ListRoutesRequest;
+import io.swarmd.api.v1.ListRoutesResponse;
+import io.swarmd.api.v1.RetryCertificateRequest;
+import io.swarmd.api.v1.RetryCertificateResponse;
+import io.swarmd.api.v1.RouteStatus;
+import io.swarmd.api.v1.RoutesGrpc;
+import io.swarmd.api.v1.UpdateDoorSettingsRequest;
+import io.swarmd.api.v1.UpdateDoorSettingsResponse;
+import io.swarmd.api.v1.User;
+import io.swarmd.controlapi.call.Calls;
+import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.controlapi.route.RouteUse;
+import io.swarmd.http.ProviderClient;
+import io.swarmd.loop.Environment;
+import io.swarmd.model.access.Rights;
+import io.swarmd.model.address.IpAddress;
+import io.swarmd.model.address.Subnet;
+import io.swarmd.model.certificate.CertificateText;
+import io.swarmd.model.route.DoorSecrets;
+import io.swarmd.model.route.HostNames;
+import io.swarmd.model.secret.InternalSecrets;
+import io.swarmd.model.text.VisibleText;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.proto.CallingUser;
+import io.swarmd.routes.RouteHealth;
+import io.swarmd.store.Store;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.Transaction;
+import io.swarmd.store.access.StoredPolicy;
+import io.swarmd.store.access.VisibleObjects;
+import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.route.RouteTable;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
+
+/** The calls for routes (docs/reference/routes.md, 6). Members see the routes of their services. */
+public final class RoutesService extends RoutesGrpc.RoutesImplBase {
+
+  private static final int LAST_PORT = 65_535;
+  private static final int MOST_BYTES = 256 << 10;
+  private static final int MOST_PROXIES = 1000;
+  private static final String SET = "set";
+
+  private final Environment environment;
+  private final Calls calls;
+  private final Store store;
+  private final UnaryOperator<RouteStatus> reports;
+  private final StoredPolicy policy = new StoredPolicy();
+
+  /** @param reports adds what doors have reported of a route */
+  public RoutesService(Environment environment, Store store, ManagerGroup managers, Executor workers,
+      UnaryOperator<RouteStatus> reports) {
+    this.environment = environment;
+    this.calls = new Calls(environment, store, managers, workers);
+    this.store = store;
+    this.reports = reports;
+  }
+
+  @Override
+  public void listRoutes(ListRoutesRequest request, StreamObserver<ListRoutesResponse> observer) {
+    calls.read(observer, () -> {
+      Optional<User> user = CallingUser.current();
+      return _ -> list(store.view(), user);
+    });
+  }
+
+  private ListRoutesResponse list(StoreView all, Optional<User> user) {
+    Rights rights = policy.rightsOf(user, all);
+    StoreView visible = VisibleObjects.of(all, rights);
+    ListRoutesResponse.Builder response = ListRoutesResponse.newBuilder()
+        .setLocalCa(DoorSecrets.keys(all.get(Table.SECRET, DoorSecrets.KEYS)).getLocalCa());
+    new RouteHealth(all, environment.now()).routes().stream()
+        .filter(route -> visible.get(Table.SERVICE, route.getServiceId()).isPresent())
+        // One that is not served may have the name of somebody else's.
+        .forEach(route -> response.addRoutes(route.getProblem().startsWith(RouteHealth.NOT_SERVED) ? route
+            : reports.apply(route)));
+    if (rights.admin()) {
+      DoorSettings settings = RouteTable.settings(all);
+      response.setSettings(settings.toBuilder().setAcmeEab(settings.getAcmeEab().isEmpty() ? "" : SET)
+          .setAcmeDnsHook(settings.getAcmeDnsHook().isEmpty() ? "" : SET));
+    }
+    return response.build();
+  }
+
+  @Override
+  public void retryCertificate(RetryCertificateRequest request, StreamObserver<RetryCertificateResponse> observer) {
+    calls.write(observer, () -> {
+      Optional<User> user = CallingUser.current();
+      return tx -> retry(request.getHost(), Calls.unfiltered(tx), user);
+    });
+  }
+
+  private RetryCertificateResponse retry(String host, Transaction all, Optional<User> user) {
+    Rights rights = policy.rightsOf(user, all);
+    RouteTable table = RouteTable.of(all);
+    if (table.served().stream()
+        .noneMatch(entry -> entry.route().host().equals(host) && rights.owns(entry.service().getSpec().getAnnotations()))) {
+      throw Refusal.notFound("route", VisibleText.value(host));
+    }
+    Optional<Secret> secret = all.get(Table.SECRET, DoorSecrets.idOf(host));
+    if (!"".equals(table.certificates().get(host)) || HostNames.isLocal(host)) {
+      throw Refusal.failedPrecondition("no certificate is ordered for " + host + ": it is plain, local, or has cert=");
+    }
+    HostCertificate stored = DoorSecrets.certificate(secret);
+    Instant now = environment.now();
+    if (stored.getRateLimited() && now.isBefore(WireTime.instant(stored.getNextTry()))) {
+      throw Refusal.failedPrecondition("the CA takes no order for " + host + " before " + WireTime.instant(stored.getNextTry()));
+    }
+    if (stored.hasNextTry() || !stored.getError().isEmpty()) {
+      all.update(Table.SECRET,
+          InternalSecrets.with(DoorSecrets.idOf(host), stored.toBuilder().setNextTry(WireTime.timestamp(now)).build(), secret));
+    }
+    return RetryCertificateResponse.getDefaultInstance();
+  }
+
+  @Override
+  public void updateDoorSettings(UpdateDoorSettingsRequest request, StreamObserver<UpdateDoorSettingsResponse> observer) {
+    calls.write(observer, () -> {
+      DoorSettings asked = checked(request.getSettings());
+      List<FieldDescriptor> fields = request.getFieldsList().stream().map(RoutesService::field).toList();
+      return tx -> {
+        Optional<Secret> stored = tx.get(Table.SECRET, DoorSecrets.SETTINGS);
+        DoorSettings.Builder settings = DoorSecrets.settings(stored).toBuilder();
+        fields.forEach(field -> settings.setField(field, asked.getField(field)));
+        Secret next = InternalSecrets.with(DoorSecrets.SETTINGS, settings.build(), stored);
+        var _ = stored.isPresent() ? tx.update(Table.SECRET, next) : tx.create(Table.SECRET, next);
+        if (!RouteTable.of(tx).served().isEmpty()) {
+          RouteUse.checkPortsAreFree(tx, tx, settings.build());
+        }
+        return UpdateDoorSettingsResponse.getDefaultInstance();
+      };
+    });
+  }
+
+  private static FieldDescriptor field(String name) {
+    FieldDescriptor field = DoorSettings.getDescriptor().findFieldByName(name);
+    require(field != null && field.getNumber() != DoorSettings.PLACEMENT_FIELD_NUMBER, VisibleText.value(name), "is no setting");
+    return field;
+  }
+
+  private static DoorSettings checked(DoorSettings asked) {
+    require(asked.getSerializedSize() <= MOST_BYTES, "the settings", "may have 256 KiB");
+    checkAddress("acme-url", asked.getAcmeUrl());
+    require(asked.getAcmeUrl().isEmpty() || URI.create(asked.getAcmeUrl()).getUserInfo() == null, "acme-url",
+        "cannot have a password");
+    checkAddress("acme-dns-hook", asked.getAcmeDnsHook());
+    require(asked.getAcmeEmail().matches("|[\\w.+-]+@[\\w.-]+"), "acme-email", "is no email address");
+    require(asked.getAcmeEab().matches("|[!-~]+:[\\w=-]{22,}"), "acme-eab", "is not KEY-ID:KEY, with the key in Base64");
+    List<Integer> ports = asked.getRoutePortsList();
+    require(ports.isEmpty() || (ports.size() == 2 && ports.stream().filter(port -> port >= 1 && port <= LAST_PORT).distinct()
+        .count() == 2), "route-ports", "needs two ports, for HTTP and for HTTPS, as in 8080,8443");
+    require(asked.getTrustedProxiesCount() <= MOST_PROXIES, "trusted-proxies", "may have " + MOST_PROXIES + " entries");
+    DoorSettings.Builder checked = asked.toBuilder().clearTrustedProxies();
+    for (String proxy : asked.getTrustedProxiesList()) {
+      Optional<String> parsed = Subnet.parse(proxy).map(Subnet::toString)
+          .or(() -> IpAddress.parse(proxy).map(IpAddress::toString));
+      require(parsed.isPresent(), "trusted-proxies", "has '" + VisibleText.value(proxy) + "', which is no address or subnet");
+      checked.addTrustedProxies(parsed.orElseThrow());
+    }
+    try {
+      checked.setAcmeCaBytes(CertificateText.require(asked.getAcmeCaBytes()));
+    } catch (IllegalArgumentException wrong) {
+      throw Refusal.invalidArgument("acme-ca " + wrong.getMessage());
+    }
+    require(asked.getAcmeCa().isEmpty() || !checked.getAcmeCa().isEmpty(), "acme-ca", "holds no certificate in PEM form");
+    return checked.build();
+  }
+
+  /** The message does not repeat the address, which may hold a password. */
+  private static void checkAddress(String name, String url) {
+    try {
+      require(url.isEmpty() || (ProviderClient.address(url).getRawQuery() == null && !url.contains("#")), name,
+          "cannot have ? or #");
+    } catch (IOException wrong) {
+      throw Refusal.invalidArgument(name + " must be an address that begins with https://");
+    }
+  }
+
+  private static void require(boolean holds, String name, String otherwise) {
+    if (!holds) {
+      throw Refusal.invalidArgument(name + " " + otherwise);
+    }
+  }
+}

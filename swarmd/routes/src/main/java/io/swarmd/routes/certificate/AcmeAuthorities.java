@@ -1,0 +1,322 @@
+package io.swarmd.routes.certificate;
+
+import io.swarmd.api.v1.DoorKeys;
+import io.swarmd.api.v1.DoorSettings;
+import io.swarmd.api.v1.HostCertificate;
+import io.swarmd.api.v1.IssuedChain;
+import io.swarmd.http.ProviderClient;
+import io.swarmd.identity.certificate.CertificateChain;
+import io.swarmd.identity.certificate.LocalHostAuthority;
+import io.swarmd.identity.certificate.Pem;
+import io.swarmd.identity.certificate.PrivateKeys;
+import io.swarmd.model.route.DoorSecrets;
+import io.swarmd.model.route.HostNames;
+import io.swarmd.model.route.RouteSecrets;
+import io.swarmd.model.time.WireTime;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.security.spec.X509EncodedKeySpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import org.shredzone.acme4j.AccountBuilder;
+import org.shredzone.acme4j.Authorization;
+import org.shredzone.acme4j.Login;
+import org.shredzone.acme4j.OrderBuilder;
+import org.shredzone.acme4j.Problem;
+import org.shredzone.acme4j.RenewalInfo;
+import org.shredzone.acme4j.Session;
+import org.shredzone.acme4j.Status;
+import org.shredzone.acme4j.challenge.Challenge;
+import org.shredzone.acme4j.challenge.Dns01Challenge;
+import org.shredzone.acme4j.challenge.Http01Challenge;
+import org.shredzone.acme4j.connector.NetworkSettings;
+import org.shredzone.acme4j.connector.Resource;
+import org.shredzone.acme4j.exception.AcmeException;
+import org.shredzone.acme4j.exception.AcmeRateLimitedException;
+import org.shredzone.acme4j.exception.AcmeServerException;
+import org.shredzone.acme4j.provider.GenericAcmeProvider;
+import org.shredzone.acme4j.toolbox.AcmeUtils;
+import org.shredzone.acme4j.toolbox.JoseUtils;
+
+/** Gets certificates from a CA by ACME (RFC 8555). Each call runs on a virtual thread of its own. Thread-safe. */
+public final class AcmeAuthorities implements HostAuthorities {
+
+  private static final String PERSISTENT = "dns-persist-01";
+  private static final String PUBLIC_KEY = "PUBLIC KEY";
+  /** For the name servers of most providers to have a new record. */
+  private static final Duration DNS_DELAY = Duration.ofMinutes(1);
+
+  private Optional<LoggedIn> last = Optional.empty();
+
+  private record LoggedIn(Account account, Login login) {}
+
+  @Override
+  public DoorKeys newKeys(Instant now) {
+    KeyPair account = PrivateKeys.generate();
+    return LocalHostAuthority.create(now).setAccountKey(pem(account))
+        .setThumbprint(AcmeUtils.base64UrlEncode(JoseUtils.thumbprint(account.getPublic()))).build();
+  }
+
+  @Override
+  public IssuedChain signLocally(DoorKeys keys, String host, Instant now) {
+    return issued(LocalHostAuthority.issue(keys, host, now), "");
+  }
+
+  private static IssuedChain issued(String pem, String acmeUrl) {
+    X509Certificate leaf = leaf(pem);
+    return IssuedChain.newBuilder().setPem(pem).setAcmeUrl(acmeUrl)
+        .setNotBefore(WireTime.timestamp(leaf.getNotBefore().toInstant()))
+        .setNotAfter(WireTime.timestamp(leaf.getNotAfter().toInstant())).build();
+  }
+
+  private static X509Certificate leaf(String pem) {
+    return RouteSecrets.leaf(pem.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  private static String pem(KeyPair pair) {
+    return text(PrivateKeys.toPkcs8(pair.getPrivate()).encode())
+        + text(Pem.of(PUBLIC_KEY, pair.getPublic().getEncoded()).encode());
+  }
+
+  private static String text(byte[] pem) {
+    return new String(pem, StandardCharsets.US_ASCII);
+  }
+
+  private static KeyPair pair(String pem) throws GeneralSecurityException {
+    List<Pem> blocks = Pem.parseAll(pem.getBytes(StandardCharsets.US_ASCII));
+    return new KeyPair(KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(blocks.getLast().content())),
+        PrivateKeys.parse(blocks.getFirst()));
+  }
+
+  @Override
+  public CompletableFuture<Reach> reach(Account account, String host) {
+    return call(account, () -> HostRequests.reach(host, account.keys().getThumbprint()));
+  }
+
+  @Override
+  public CompletableFuture<Order> order(Account account, HostCertificate stored) {
+    return call(account, () -> {
+      Login login = login(account);
+      org.shredzone.acme4j.Order order = create(login, stored);
+      Duration delay = Duration.ZERO;
+      for (Authorization proof : order.getAuthorizations()) {
+        if (proof.getStatus() == Status.PENDING && challenge(account, stored, proof) instanceof Dns01Challenge dns) {
+          HostRequests.post(account.settings().getAcmeDnsHook(), "present", dns.getRRName(proof.getIdentifier()),
+              dns.getDigest());
+          delay = DNS_DELAY;
+        }
+      }
+      return new Order(order.getLocation().toString(), pem(PrivateKeys.generate()), delay);
+    });
+  }
+
+  /** An order that replaces a certificate is free of rate limits. A CA takes only one such order for each. */
+  private static org.shredzone.acme4j.Order create(Login login, HostCertificate stored) throws AcmeException {
+    OrderBuilder plain = login.newOrder().domain(stored.getHost());
+    if (!stored.getIssued().getAcmeUrl().equals(stored.getAcmeUrl()) || !hasRenewalInfo(login)) {
+      return plain.create();
+    }
+    try {
+      return login.newOrder().domain(stored.getHost()).replaces(leaf(stored.getIssued().getPem())).create();
+    } catch (AcmeRateLimitedException limited) {
+      throw limited;
+    } catch (AcmeServerException notReplaced) {
+      return plain.create();
+    }
+  }
+
+  private static boolean hasRenewalInfo(Login login) throws AcmeException {
+    return login.getSession().resourceUrlOptional(Resource.RENEWAL_INFO).isPresent();
+  }
+
+  private static Challenge challenge(Account account, HostCertificate stored, Authorization proof) {
+    boolean isWildcard = HostNames.isWildcard(stored.getHost());
+    boolean hasHook = !account.settings().getAcmeDnsHook().isEmpty();
+    Stream<String> types = !isWildcard ? Stream.of(Http01Challenge.TYPE)
+        : hasHook ? Stream.of(Dns01Challenge.TYPE, PERSISTENT) : Stream.of(PERSISTENT);
+    return types.flatMap(type -> proof.<Challenge>findChallenge(type).stream()).findFirst().orElseThrow(() -> new Failure(
+        isWildcard ? "a wildcard needs a DNS record for each order at this CA: set \"swarmctl cluster update default "
+            + "--acme-dns-hook URL\", or give the route cert=" : "the CA does not offer http-01", true, Optional.empty()));
+  }
+
+  @Override
+  public CompletableFuture<Optional<IssuedChain>> finish(Account account, HostCertificate stored) {
+    return call(account, () -> {
+      Login login = login(account);
+      org.shredzone.acme4j.Order order = login.bindOrder(URI.create(stored.getOrderUrl()).toURL());
+      order.fetch();
+      switch (order.getStatus()) {
+        case PENDING -> trigger(account, stored, order);
+        case READY -> order.execute(pair(stored.getOrderKey()));
+        case PROCESSING -> { }
+        case VALID -> {
+          cleanUp(account, stored, order);
+          return Optional.of(download(stored, order));
+        }
+        default -> {
+          cleanUp(account, stored, order);
+          throw new Failure(refusal(login, stored, order), true, Optional.empty());
+        }
+      }
+      return Optional.empty();
+    });
+  }
+
+  private static void trigger(Account account, HostCertificate stored, org.shredzone.acme4j.Order order) throws AcmeException {
+    for (Authorization proof : order.getAuthorizations()) {
+      if (proof.getStatus() == Status.PENDING) {
+        Challenge challenge = challenge(account, stored, proof);
+        if (challenge.getStatus() == Status.PENDING) {
+          challenge.trigger();
+        }
+      }
+    }
+  }
+
+  private static IssuedChain download(HostCertificate stored, org.shredzone.acme4j.Order order) throws GeneralSecurityException {
+    KeyPair pair = pair(stored.getOrderKey());
+    List<X509Certificate> chain = order.getCertificate().getCertificateChain();
+    if (!PrivateKeys.matches(pair.getPrivate(), chain.getFirst().getPublicKey())) {
+      throw new Failure("the CA has issued the certificate for another key", true, Optional.empty());
+    }
+    return issued(chain.stream().map(CertificateChain::encode).map(AcmeAuthorities::text).collect(Collectors.joining())
+        + text(PrivateKeys.toPkcs8(pair.getPrivate()).encode()), stored.getAcmeUrl());
+  }
+
+  private static void cleanUp(Account account, HostCertificate stored, org.shredzone.acme4j.Order order) {
+    String hook = account.settings().getAcmeDnsHook();
+    if (HostNames.isWildcard(stored.getHost()) && !hook.isEmpty()) {
+      order.getAuthorizations().forEach(proof -> proof.findChallenge(Dns01Challenge.class).ifPresent(dns ->
+          HostRequests.postIfPossible(hook, "cleanup", dns.getRRName(proof.getIdentifier()), dns.getDigest())));
+    }
+  }
+
+  /** Begins with what to do. */
+  private static String refusal(Login login, HostCertificate stored, org.shredzone.acme4j.Order order) {
+    String domain = HostNames.domain(stored.getHost());
+    Optional<Challenge> failed = order.getAuthorizations().stream().flatMap(proof -> proof.getChallenges().stream())
+        .filter(challenge -> challenge.getError().isPresent()).findFirst();
+    String advice = failed.map(challenge -> switch (challenge.getType()) {
+      case PERSISTENT -> "add the DNS record _validation-persist." + domain + " TXT \""
+          + ProviderClient.shown(challenge.getJSON().get("issuer-domain-names").asArray().get(0).asString()) + "; accounturi="
+          + login.getAccountLocation() + "; policy=wildcard\"; ";
+      case Dns01Challenge.TYPE -> "check the DNS hook; ";
+      default -> "port 80 of " + domain + " has to lead to the swarm's nodes; ";
+    }).orElse("");
+    return advice + failed.flatMap(Challenge::getError).or(order::getError).map(AcmeAuthorities::says)
+        .orElse("the CA has ended the order");
+  }
+
+  private static String says(Problem problem) {
+    return "the CA says: " + ProviderClient.shown(problem.toString());
+  }
+
+  @Override
+  public CompletableFuture<Optional<Window>> window(Account account, IssuedChain issued) {
+    return call(account, () -> {
+      Login login = login(account);
+      if (!hasRenewalInfo(login)) {
+        return Optional.empty();
+      }
+      RenewalInfo info = login.bindRenewalInfo(leaf(issued.getPem()));
+      Optional<Instant> askAt = info.fetch();
+      return Optional.of(new Window(info.getSuggestedWindowStart(), info.getSuggestedWindowEnd(), askAt))
+          .filter(window -> window.start().isBefore(window.end()));
+    });
+  }
+
+  /** The CA finds the account by its key, so nothing of it is stored. */
+  private synchronized Login login(Account account) throws AcmeException, GeneralSecurityException, IOException {
+    if (last.filter(known -> known.account().equals(account)).isEmpty()) {
+      DoorSettings settings = account.settings();
+      HttpClient client = new ProviderClient(settings.getAcmeCa()).http();
+      Session session = new Session(URI.create(DoorSecrets.acmeUrl(settings)), new GenericAcmeProvider() {
+        @Override
+        public HttpClient createHttpClient(NetworkSettings unused) {
+          return client;
+        }
+      });
+      try {
+        last = Optional.of(new LoggedIn(account, register(session, settings, pair(account.keys().getAccountKey()))));
+      } catch (AcmeException | RuntimeException refused) {
+        client.shutdownNow();
+        throw refused;
+      }
+    }
+    return last.orElseThrow().login();
+  }
+
+  /** The key of an external account may be good only once. */
+  private static Login register(Session session, DoorSettings settings, KeyPair key) throws AcmeException {
+    try {
+      return new AccountBuilder().useKeyPair(key).onlyExisting().createLogin(session);
+    } catch (AcmeServerException unknown) {
+      if (!unknown.getType().toString().endsWith(":accountDoesNotExist")) {
+        throw unknown;
+      }
+    }
+    AccountBuilder builder = new AccountBuilder().useKeyPair(key).agreeToTermsOfService();
+    if (!settings.getAcmeEmail().isEmpty()) {
+      builder.addEmail(settings.getAcmeEmail());
+    }
+    if (!settings.getAcmeEab().isEmpty()) {
+      int colon = settings.getAcmeEab().lastIndexOf(':');
+      builder.withKeyIdentifier(settings.getAcmeEab().substring(0, colon), settings.getAcmeEab().substring(colon + 1));
+    } else if (session.getMetadata().isExternalAccountRequired()) {
+      throw new Failure("the CA needs an external account: set \"swarmctl cluster update default --acme-eab KEY-ID:KEY\"", true,
+          Optional.empty());
+    }
+    return builder.createLogin(session);
+  }
+
+  private <T> CompletableFuture<T> call(Account account, Callable<T> work) {
+    return CompletableFuture.supplyAsync(() -> {
+      try {
+        return work.call();
+      } catch (Failure own) {
+        throw own;
+      } catch (Exception failure) {
+        throw explained(account, failure);
+      }
+    }, Thread::startVirtualThread);
+  }
+
+  /** The library also loads on demand, and then wraps its exceptions. */
+  private Failure explained(Account account, Exception failure) {
+    List<Throwable> causes = Stream.<Throwable>iterate(failure, cause -> cause != null, Throwable::getCause).toList();
+    for (Throwable cause : causes) {
+      if (cause instanceof AcmeRateLimitedException limited) {
+        return new Failure(says(limited.getProblem()), false, limited.getRetryAfter());
+      }
+      if (cause instanceof AcmeServerException refused) {
+        // The CA may have lost the account.
+        synchronized (this) {
+          last = Optional.empty();
+        }
+        return new Failure(says(refused.getProblem()), !refused.getType().toString().matches(".*:(serverInternal|badNonce)"),
+            Optional.empty());
+      }
+    }
+    String host = URI.create(DoorSecrets.acmeUrl(account.settings())).getHost();
+    if (causes.stream().anyMatch(SSLException.class::isInstance)) {
+      return new Failure("the certificate of " + host + " is not trusted: set \"swarmctl cluster update default --acme-ca FILE\"",
+          false, Optional.empty());
+    }
+    // An order that the CA no longer knows is not always answered with a problem document.
+    return new Failure("the CA at " + host + " cannot be asked: " + HostRequests.reason(causes.getLast()),
+        String.valueOf(causes.getLast().getMessage()).startsWith("HTTP 4"), Optional.empty());
+  }
+}

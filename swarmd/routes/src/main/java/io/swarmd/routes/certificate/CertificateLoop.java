@@ -1,0 +1,398 @@
+package io.swarmd.routes.certificate;
+
+import io.swarmd.api.Secret;
+import io.swarmd.api.Task;
+import io.swarmd.api.v1.DoorKeys;
+import io.swarmd.api.v1.DoorSettings;
+import io.swarmd.api.v1.HostCertificate;
+import io.swarmd.routes.certificate.HostAuthorities.Account;
+import io.swarmd.routes.certificate.HostAuthorities.Failure;
+import io.swarmd.routes.certificate.HostAuthorities.Reach;
+import io.swarmd.routes.certificate.HostAuthorities.Window;
+import io.swarmd.loop.FailureCause;
+import io.swarmd.model.route.Door;
+import io.swarmd.model.route.DoorSecrets;
+import io.swarmd.model.route.HostNames;
+import io.swarmd.model.secret.InternalSecrets;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.store.Change;
+import io.swarmd.store.Index;
+import io.swarmd.store.Interest;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.Unit;
+import io.swarmd.store.control.Reconciler;
+import io.swarmd.store.route.RouteTable;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives each host of a route its certificate, and renews it (docs/reference/routes.md, 4). The keys are hosts. A host has at most
+ * one call in flight, which answers outside the loop and then wakes it. An order is stored with its key before the CA may issue
+ * anything, so a new leader finishes the same order.
+ */
+public final class CertificateLoop extends Reconciler<String> {
+
+  private static final Logger log = LoggerFactory.getLogger(CertificateLoop.class);
+  /** The key of all that is no single host's. */
+  private static final String TABLE = "";
+  private static final int MOST_CALLS = 4;
+  private static final Duration CALL_LIMIT = Duration.ofMinutes(5);
+  /** A stack that is deployed again needs no new order. */
+  private static final Duration KEPT = Duration.ofDays(30);
+  private static final Duration FIRST_POLL = Duration.ofSeconds(1);
+  private static final Duration LAST_POLL = Duration.ofMinutes(1);
+  private static final Duration USUAL_ASK = Duration.ofHours(6);
+  private static final Duration SHORTEST_ASK = Duration.ofHours(1);
+  private static final Duration LONGEST_ASK = Duration.ofDays(1);
+
+  private final HostAuthorities authorities;
+  private final Queue<Answer> answers = new ConcurrentLinkedQueue<>();
+  private final Map<String, Progress> hosts = new HashMap<>();
+  private final SequencedSet<String> waitingForCall = new LinkedHashSet<>();
+  private Set<String> wanted = Set.of();
+  private DoorSettings settings = DoorSettings.getDefaultInstance();
+  private boolean hasDoor;
+  private int calls;
+  private Runnable wake = () -> { };
+
+  /** @param version of the secret that the call was made for */
+  private record Call(String host, long version, Instant limit) {}
+
+  /** @param result what to store, by the time of the answer */
+  private record Answer(Call call, Function<Instant, HostCertificate> result) {}
+
+  /** What only this leader knows of a host. A new one asks again. */
+  private static final class Progress {
+    Optional<Call> call = Optional.empty();
+    /** Is written until the secret has another version. If somebody else has changed that, the step is repeated. */
+    Optional<HostCertificate> result = Optional.empty();
+    long resultVersion;
+    Optional<Reach> reach = Optional.empty();
+    Instant polledAt = Instant.EPOCH;
+    Instant pollAt = Instant.EPOCH;
+    Duration pollDelay = FIRST_POLL;
+    Instant askAt = Instant.EPOCH;
+
+    void pollLater(Instant now) {
+      polledAt = now;
+      pollAt = now.plus(pollDelay);
+      pollDelay = Collections.min(List.of(pollDelay.multipliedBy(2), LAST_POLL));
+    }
+  }
+
+  public CertificateLoop(HostAuthorities authorities) {
+    this.authorities = authorities;
+  }
+
+  @Override
+  public String name() {
+    return "route-certificates";
+  }
+
+  @Override
+  public Interest interest() {
+    return Interest.in(Table.SERVICE, Table.SECRET, Table.NETWORK, Table.RESOURCE, Table.TASK);
+  }
+
+  @Override
+  public boolean isWokenBy(Change<?> change, StoreView after) {
+    return change.object() instanceof Task task ? Door.is(task)
+        : DoorSecrets.is(change.object()) || RouteTable.isChangedBy(change, after);
+  }
+
+  @Override
+  public void wakeBy(Runnable waker) {
+    wake = waker;
+  }
+
+  @Override
+  protected void restart(StoreView view, Instant now) {
+    hosts.clear();
+    waitingForCall.clear();
+    calls = 0;
+    wanted = Set.of();
+    enqueue(TABLE);
+    view.byIdPrefix(Table.SECRET, DoorSecrets.HOST_PREFIX)
+        .forEach(stored -> DoorSecrets.hostOf(stored.getId()).ifPresent(this::enqueue));
+    readTable(view);
+  }
+
+  @Override
+  protected void changed(Change<?> change, StoreView after, Instant now) {
+    if (isWokenBy(change, after)) {
+      enqueue(DoorSecrets.hostOf(change.id()).orElse(TABLE));
+      if (change.id().equals(DoorSecrets.KEYS)) {
+        wanted.forEach(this::enqueue);
+      }
+    }
+  }
+
+  @Override
+  protected void woken(StoreView view, Instant now) {
+    for (Answer answer = answers.poll(); answer != null; answer = answers.poll()) {
+      Progress progress = hosts.get(answer.call().host());
+      if (progress != null && progress.call.equals(Optional.of(answer.call()))) {
+        end(progress, answer.result().apply(now));
+        enqueue(answer.call().host());
+      }
+    }
+  }
+
+  private void end(Progress progress, HostCertificate result) {
+    progress.resultVersion = progress.call.orElseThrow().version();
+    progress.result = Optional.of(result);
+    progress.call = Optional.empty();
+    calls--;
+    // One of them may no longer need its call, so all try again.
+    waitingForCall.forEach(this::enqueue);
+    waitingForCall.clear();
+  }
+
+  @Override
+  protected void reconcile(String host, StoreView view, Instant now) {
+    Optional<Secret> keys = view.get(Table.SECRET, DoorSecrets.KEYS);
+    if (host.equals(TABLE)) {
+      readTable(view);
+      if (keys.isEmpty() && !wanted.isEmpty()) {
+        write(TABLE, Unit.of(DoorSecrets.KEYS,
+            new Unit.Create<>(Table.SECRET, InternalSecrets.with(DoorSecrets.KEYS, authorities.newKeys(now), keys))));
+      }
+    } else if (!wanted.contains(host)) {
+      retire(host, view.get(Table.SECRET, DoorSecrets.idOf(host)), now);
+    } else if (keys.isPresent()) {
+      new Host(host, view.get(Table.SECRET, DoorSecrets.idOf(host)), new Account(settings, DoorSecrets.keys(keys)), now)
+          .advance();
+    }
+  }
+
+  private void readTable(StoreView view) {
+    RouteTable table = RouteTable.of(view);
+    Set<String> before = wanted;
+    boolean hadDoor = hasDoor;
+    Set<String> ordered = new TreeSet<>();
+    table.certificates().forEach((host, secret) -> {
+      if (secret.isEmpty()) {
+        ordered.add(host);
+      }
+    });
+    wanted = ordered;
+    hasDoor = RouteTable.door(view).stream().flatMap(door -> view.find(Index.TASK_BY_SERVICE, door.getId()).stream())
+        .anyMatch(Door::isOpen);
+    boolean concernsAll = hasDoor != hadDoor || !table.settings().equals(settings);
+    settings = table.settings();
+    before.stream().filter(host -> !ordered.contains(host)).forEach(this::enqueue);
+    ordered.stream().filter(host -> concernsAll || !before.contains(host)).forEach(this::enqueue);
+  }
+
+  private void retire(String host, Optional<Secret> secret, Instant now) {
+    HostCertificate stored = DoorSecrets.certificate(secret);
+    Progress progress = hosts.remove(host);
+    if (progress != null && progress.call.isPresent()) {
+      end(progress, stored);
+    }
+    if (secret.isEmpty()) {
+      return;
+    }
+    Instant end = WireTime.instant(stored.getUnusedSince()).plus(KEPT);
+    if (!stored.hasOrderedAt() || (stored.hasUnusedSince() && !now.isBefore(end))) {
+      write(host, Unit.of(host, new Unit.Delete<>(Table.SECRET, secret.get().getId(), Table.SECRET.version(secret.get()))));
+    } else if (stored.hasUnusedSince()) {
+      enqueueAt(host, end);
+    } else {
+      store(host, secret, stored.toBuilder().setUnusedSince(WireTime.timestamp(now)).build());
+    }
+  }
+
+  private void store(String host, Optional<Secret> secret, HostCertificate content) {
+    Secret next = InternalSecrets.with(DoorSecrets.idOf(host), content, secret);
+    write(host, Unit.of(host, secret.isPresent() ? new Unit.Update<>(Table.SECRET, next)
+        : new Unit.Create<>(Table.SECRET, next)));
+  }
+
+  /** One turn of a host that has a route. */
+  private final class Host {
+    private final String name;
+    private final Optional<Secret> secret;
+    private final HostCertificate stored;
+    private final long version;
+    private final Account account;
+    private final Progress progress;
+    private final Instant now;
+
+    Host(String name, Optional<Secret> secret, Account account, Instant now) {
+      this.name = name;
+      this.secret = secret;
+      this.stored = DoorSecrets.certificate(secret);
+      this.version = secret.map(Table.SECRET::version).orElse(0L);
+      this.account = account;
+      this.progress = hosts.computeIfAbsent(name, _ -> new Progress());
+      this.now = now;
+    }
+
+    void advance() {
+      progress.call.filter(call -> !now.isBefore(call.limit())).ifPresent(_ -> end(progress,
+          OrderRules.failed(stored, new Failure("the CA does not answer", false, Optional.empty()), now)));
+      if (progress.call.isPresent()) {
+        enqueueAt(name, progress.call.get().limit());
+        return;
+      }
+      progress.result = progress.result.filter(result -> progress.resultVersion == version && !result.equals(stored));
+      HostCertificate next = progress.result.orElseGet(() -> upToDate(account.keys()));
+      if (!next.equals(stored)) {
+        store(name, secret, next);
+        return;
+      }
+      if (stored.getIssued().getAcmeUrl().isEmpty()) {
+        enqueueAt(name, OrderRules.usualRenewal(stored.getIssued()));
+      }
+      if (OrderRules.waits(stored, now)) {
+        enqueueAt(name, WireTime.instant(stored.getNextTry()));
+      }
+      if (!HostNames.isLocal(name)) {
+        nextCall();
+      }
+    }
+
+    /** Needs no server: the swarm's own certificate stands in, and another CA starts without the old one's failures. */
+    private HostCertificate upToDate(DoorKeys keys) {
+      String url = DoorSecrets.acmeUrl(settings);
+      HostCertificate.Builder next = stored.toBuilder().setHost(name).clearUnusedSince();
+      if (!stored.getAcmeUrl().equals(url)) {
+        next.setAcmeUrl(url).clearOrderUrl().clearOrderKey().clearFailures().clearError().clearNextTry().clearRateLimited();
+      }
+      if (!stored.hasIssued()
+          || (stored.getIssued().getAcmeUrl().isEmpty() && !now.isBefore(OrderRules.usualRenewal(stored.getIssued())))) {
+        next.setIssued(authorities.signLocally(keys, name, now));
+      }
+      return next.build();
+    }
+
+    private void nextCall() {
+      if (!stored.getOrderUrl().isEmpty()) {
+        if (!OrderRules.waits(stored, now)) {
+          poll(this::finish);
+        }
+      } else if (!OrderRules.isDue(stored, now)) {
+        watchWindow();
+      } else if (HostNames.isWildcard(name)) {
+        if (!OrderRules.waits(stored, now)) {
+          order(stored);
+        }
+      } else if (hasDoor && OrderRules.waitsOnlyForName(stored, now)) {
+        progress.reach.ifPresentOrElse(this::orderIfReached, () -> poll(this::reach));
+      }
+    }
+
+    /** A try that has become due, also by {@code route retry}, does not wait for the next poll. */
+    private void poll(Runnable call) {
+      boolean isTry = stored.hasNextTry() && !OrderRules.waits(stored, now)
+          && WireTime.instant(stored.getNextTry()).isAfter(progress.polledAt);
+      if (isTry || !now.isBefore(progress.pollAt)) {
+        call.run();
+      } else {
+        enqueueAt(name, progress.pollAt);
+      }
+    }
+
+    private void reach() {
+      call(stored, () -> authorities.reach(account, name), (reach, at) -> {
+        progress.pollLater(at);
+        progress.reach = Optional.of(reach);
+        return stored;
+      });
+    }
+
+    private void orderIfReached(Reach reach) {
+      if (!OrderRules.orders(stored, reach, now)) {
+        progress.reach = Optional.empty();
+        HostCertificate next = OrderRules.unreached(stored, reach, now);
+        if (!next.equals(stored)) {
+          store(name, secret, next);
+        }
+        enqueueAt(name, progress.pollAt);
+      } else if (order(stored.toBuilder().setUnreached(reach != Reach.DOOR).build())) {
+        progress.reach = Optional.empty();
+      }
+    }
+
+    private boolean order(HostCertificate from) {
+      return call(from, () -> authorities.order(account, from), (order, at) -> {
+        progress.pollDelay = FIRST_POLL;
+        progress.pollAt = at;
+        return OrderRules.ordered(from, order, at);
+      });
+    }
+
+    private void finish() {
+      call(stored, () -> authorities.finish(account, stored), (issued, at) -> {
+        progress.pollLater(at);
+        issued.ifPresent(chain -> {
+          log.info("{} has a new certificate until {}", name, WireTime.instant(chain.getNotAfter()));
+          // A CA that wants each new certificate renewed at once gets no more than one order an hour.
+          progress.askAt = at.plus(SHORTEST_ASK);
+        });
+        return OrderRules.finished(stored, issued, at);
+      });
+    }
+
+    /** Without an answer the stored time stays. */
+    private void watchWindow() {
+      if (now.isBefore(progress.askAt)) {
+        enqueueAt(name, Collections.min(List.of(progress.askAt, WireTime.instant(stored.getRenewAt()))));
+        return;
+      }
+      call(stored, () -> authorities.window(account, stored.getIssued()).exceptionally(_ -> Optional.empty()), (window, at) -> {
+        Instant asked = window.flatMap(Window::askAt).orElse(at.plus(USUAL_ASK));
+        progress.askAt = Collections.max(List.of(at.plus(SHORTEST_ASK), Collections.min(List.of(asked, at.plus(LONGEST_ASK)))));
+        return window.map(given -> OrderRules.inWindow(stored, given)).orElse(stored);
+      });
+    }
+
+    /**
+     * Returns false if the host has to wait for other calls.
+     *
+     * @param result runs on the loop
+     */
+    private <T> boolean call(HostCertificate from, Supplier<CompletableFuture<T>> start,
+        BiFunction<T, Instant, HostCertificate> result) {
+      if (calls >= MOST_CALLS) {
+        waitingForCall.add(name);
+        return false;
+      }
+      Call call = new Call(name, version, now.plus(CALL_LIMIT));
+      calls++;
+      progress.call = Optional.of(call);
+      enqueueAt(name, call.limit());
+      var _ = start.get().whenComplete((answer, failure) -> {
+        answers.add(new Answer(call, at -> failure == null ? result.apply(answer, at) : failed(from, failure, at)));
+        wake.run();
+      });
+      return true;
+    }
+
+    private HostCertificate failed(HostCertificate from, Throwable failure, Instant at) {
+      Throwable cause = FailureCause.of(failure);
+      Failure known = cause instanceof Failure own ? own : new Failure(cause.toString(), true, Optional.empty());
+      log.warn("{} gets no certificate: {}", name, known.getMessage());
+      return OrderRules.failed(from, known, at);
+    }
+  }
+}

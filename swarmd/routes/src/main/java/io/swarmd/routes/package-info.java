@@ -1,0 +1,2 @@
+/** Runs doors while the swarm has routes (docs/reference/routes.md, 2). */
+package io.swarmd.routes;
