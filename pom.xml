@@ -36,13 +36,13 @@
     <module>scheduler</module>
     <module>scheduler/allocator</module>
     <module>scheduler/volumes</module>
-    <module>swarmd/leader</module>
     <module>dispatcher</module>
     <module>agent</module>
     <module>agent/docker</module>
     <module>agent/network</module>
     <module>agent/gossip</module>
     <module>swarmd/control-api</module>
+    <module>swarmd/leader</module>
     <module>swarmd/routes</module>
     <module>swarmd/backups</module>
     <module>swarmd/alerts</module>

@@ -36,5 +36,10 @@
       <artifactId>volumes</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.swarmd</groupId>
+      <artifactId>control-api</artifactId>
+      <version>${project.version}</version>
+    </dependency>
   </dependencies>
 </project>

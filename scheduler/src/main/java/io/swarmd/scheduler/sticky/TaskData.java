@@ -19,7 +19,6 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
-import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.store.home.Homes;
 import java.util.ArrayList;
 import java.util.Collection;

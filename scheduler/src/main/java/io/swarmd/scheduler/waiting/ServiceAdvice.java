@@ -50,7 +50,6 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.home.Homes;
-import io.swarmd.routes.RouteHealth;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

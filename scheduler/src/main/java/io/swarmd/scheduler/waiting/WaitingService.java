@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /** Answers why tasks wait for a node, or will have to. */
 public final class WaitingService extends WaitingGrpc.WaitingImplBase {

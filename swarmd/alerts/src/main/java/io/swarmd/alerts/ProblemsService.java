@@ -13,7 +13,9 @@ import io.swarmd.api.v1.TestWebhookRequest;
 import io.swarmd.api.v1.TestWebhookResponse;
 import io.swarmd.api.v1.WebhookSettings;
 import io.swarmd.controlapi.call.Calls;
+import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.leader.ManagerFeature;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.certificate.CertificateText;
 import io.swarmd.model.problem.Webhook;
@@ -23,14 +25,10 @@ import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
-import io.swarmd.store.group.ManagerGroup;
-import io.swarmd.alerts.HiddenProblems;
-import io.swarmd.alerts.WebhookSender;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /** The calls for problems and the webhook. No call returns the webhook's URL, and no error repeats it. */
@@ -44,22 +42,21 @@ public final class ProblemsService extends ProblemsGrpc.ProblemsImplBase {
   private final Environment environment;
   private final Calls calls;
   private final Store store;
-  private final HiddenProblems hidden;
+  private final List<ManagerFeature> features;
   private final WebhookSender sender;
 
-  public ProblemsService(Environment environment, Store store, ManagerGroup managers, Executor workers, HiddenProblems hidden,
-      WebhookSender sender) {
-    this.environment = environment;
-    this.calls = new Calls(environment, store, managers, workers);
-    this.store = store;
-    this.hidden = hidden;
+  public ProblemsService(ManagerContext manager, List<ManagerFeature> features, WebhookSender sender) {
+    this.environment = manager.environment();
+    this.calls = manager.newCalls();
+    this.store = manager.store();
+    this.features = features;
     this.sender = sender;
   }
 
   @Override
   public void listHiddenProblems(ListHiddenProblemsRequest request, StreamObserver<ListHiddenProblemsResponse> observer) {
-    calls.read(observer, () -> visible ->
-        ListHiddenProblemsResponse.newBuilder().addAllProblems(hidden.find(store.view(), visible, environment.now())).build());
+    calls.read(observer, () -> visible -> ListHiddenProblemsResponse.newBuilder().addAllProblems(
+        features.stream().flatMap(feature -> feature.problems(store.view(), visible, environment.now())).toList()).build());
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.swarmd.api.v1.Notice;
 import io.swarmd.api.v1.Problem;
 import io.swarmd.api.v1.WebhookSettings;
 import io.swarmd.api.v1.WebhookState;
+import io.swarmd.leader.ManagerFeature;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.problem.ProblemRules;
@@ -25,8 +26,6 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.control.Reconciler;
 import io.swarmd.store.group.ManagerGroup;
-import io.swarmd.alerts.HiddenProblems;
-import io.swarmd.alerts.WebhookSender;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -79,7 +78,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
 
   private final WebhookSender sender;
   private final ManagerGroup managers;
-  private final HiddenProblems hidden;
+  private final List<ManagerFeature> features;
   private final Queue<Answer> answers = new ConcurrentLinkedQueue<>();
   /** By the id of the problem. */
   private final Map<String, Seen> seen = new TreeMap<>();
@@ -91,10 +90,10 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
   private Instant nextSend = Instant.MIN;
   private Duration retry = FIRST_RETRY;
 
-  public WebhookLoop(WebhookSender sender, ManagerGroup managers, HiddenProblems hidden) {
+  public WebhookLoop(WebhookSender sender, ManagerGroup managers, List<ManagerFeature> features) {
     this.sender = sender;
     this.managers = managers;
-    this.hidden = hidden;
+    this.features = features;
   }
 
   @Override
@@ -201,7 +200,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
   }
 
   private List<Problem> ofSwarm(StoreView view, Instant now) {
-    List<Problem> all = new ArrayList<>(hidden.find(view, view, now));
+    List<Problem> all = new ArrayList<>(features.stream().flatMap(feature -> feature.problems(view, view, now)).toList());
     List<ManagerGroup.Member> members = managers.members();
     ProblemRules.ofManagers(members.size(), members.stream().filter(member -> !member.reachable())
         .flatMap(member -> view.get(Table.NODE, member.nodeId()).stream()).toList()).ifPresent(all::add);

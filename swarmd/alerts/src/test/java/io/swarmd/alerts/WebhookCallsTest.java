@@ -22,9 +22,12 @@ import io.swarmd.model.access.Policy;
 import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.schedule.TimeLimit;
+import io.swarmd.routes.RoutesFeature;
+import io.swarmd.routes.certificate.AcmeAuthorities;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +37,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The calls for the webhook, and the label for time limits. */
 class WebhookCallsTest {
 
-  private final ControlFixture control = new ControlFixture();
+  private final ControlFixture control = new ControlFixture().serving(new AlertsFeature(
+      (to, _, _) -> CompletableFuture.completedFuture(Optional.of("status 404").filter(_ -> to.getUrl().endsWith("404"))),
+      List.of(new RoutesFeature(new AcmeAuthorities(), route -> route)))::services);
   private final ProblemsGrpc.ProblemsFutureStub problems = ProblemsGrpc.newFutureStub(control.channel);
 
   @AfterEach

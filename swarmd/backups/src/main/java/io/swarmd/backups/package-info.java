@@ -1,2 +1,2 @@
-/** Passes the files of backups on to the node that has a target's folder. */
+/** The managers' side of backups. */
 package io.swarmd.backups;

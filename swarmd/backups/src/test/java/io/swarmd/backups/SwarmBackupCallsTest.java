@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** Who learns of the backups that managers make, and what they mean for older managers. */
 class SwarmBackupCallsTest {
 
-  private final ControlFixture control = new ControlFixture();
+  private final ControlFixture control = new ControlFixture().serving(BackupsFeature.withoutStorage()::services);
   private final SwarmBackupsGrpc.SwarmBackupsFutureStub backups = SwarmBackupsGrpc.newFutureStub(control.channel);
 
   @AfterEach

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class VolumeRestoreCallsTest {
 
-  private final ControlFixture control = new ControlFixture();
+  private final ControlFixture control = new ControlFixture().serving(BackupsFeature.withoutStorage()::services);
 
   @AfterEach
   void close() {

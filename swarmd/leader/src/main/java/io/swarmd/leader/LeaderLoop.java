@@ -7,8 +7,6 @@ import io.swarmd.allocator.tunnel.TunnelAdmissions;
 import io.swarmd.ca.issuance.CertificateIssuer;
 import io.swarmd.ca.issuance.SigningLoop;
 import io.swarmd.ca.rotation.RotationLoop;
-import io.swarmd.routes.certificate.CertificateLoop;
-import io.swarmd.routes.certificate.HostAuthorities;
 import io.swarmd.ca.unregistered.UnregisteredNodes;
 import io.swarmd.identity.external.ExternalAuthorities;
 import io.swarmd.loop.Environment;
@@ -20,16 +18,12 @@ import io.swarmd.model.release.Release;
 import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.scaling.TaskUse;
 import io.swarmd.orchestrator.TaskOrchestrator;
-import io.swarmd.backups.volume.BackupNodes;
-import io.swarmd.backups.volume.VolumeBackups;
 import io.swarmd.orchestrator.dependency.SecretAndConfigRotation;
-import io.swarmd.routes.DoorService;
 import io.swarmd.orchestrator.enforcer.ConstraintEnforcer;
 import io.swarmd.orchestrator.enforcer.VolumeEnforcer;
 import io.swarmd.orchestrator.image.ImagePruning;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.orchestrator.job.AbandonedOneOffs;
-import io.swarmd.alerts.WebhookLoop;
 import io.swarmd.orchestrator.reaper.TaskReaper;
 import io.swarmd.orchestrator.rollout.Rollouts;
 import io.swarmd.orchestrator.scaling.Scaler;
@@ -39,8 +33,6 @@ import io.swarmd.orchestrator.schedule.TaskCommands;
 import io.swarmd.orchestrator.schedule.TimeLimits;
 import io.swarmd.orchestrator.startorder.StartGate;
 import io.swarmd.orchestrator.sticky.SlotHomes;
-import io.swarmd.backups.swarm.BackupKeepers;
-import io.swarmd.backups.swarm.SwarmBackups;
 import io.swarmd.scheduler.Scheduler;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
@@ -51,8 +43,6 @@ import io.swarmd.store.Subscription;
 import io.swarmd.store.Table;
 import io.swarmd.store.control.ControlLoopRunner;
 import io.swarmd.store.group.ManagerGroup;
-import io.swarmd.alerts.HiddenProblems;
-import io.swarmd.alerts.WebhookSender;
 import io.swarmd.store.release.UpgradeGate;
 import io.swarmd.volumes.DriverControllers;
 import io.swarmd.volumes.VolumeLoop;
@@ -62,6 +52,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,27 +82,21 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
    * @param commands runs commands in tasks
    * @param use what tasks use, as their nodes have reported it
    * @param requests what tasks have counted, for updates that go by their share of errors
-   * @param hosts make the certificates of routes
-   * @param keepers make backups of the swarm
    * @param images lists and removes the images of nodes
-   * @param volumes back volumes up and restore them
-   * @param webhook sends messages about problems
-   * @param problems finds those of routes and backups
    */
   public record Settings(SecureRandom secrets, Duration networkKeyPeriod, CertificateIssuer.Source issuers,
       ExternalAuthorities authorities, AllocatorSettings allocation, DriverControllers drivers, TaskCommands commands,
-      TaskUse use, RequestCounts requests, HostAuthorities hosts, ImagesOnNodes images, BackupKeepers keepers,
-      BackupNodes volumes,
-      WebhookSender webhook, HiddenProblems problems) {}
+      TaskUse use, RequestCounts requests, ImagesOnNodes images) {}
 
   /**
-   * All control loops of the leader. A new one is added here: managers and the simulation run this list.
+   * All control loops of the leader. A new one is added here or to its feature: managers and the simulation run this list.
    *
    * @param own gives each loop a thread
    * @param shared for loops that one change wakes together: they share a thread while they have little to do
    */
-  public static List<LeaderLoop> all(Environment own, Environment shared, ManagerGroup managers, Settings settings) {
-    return List.of(
+  public static List<LeaderLoop> all(Environment own, Environment shared, ManagerGroup managers, Settings settings,
+      List<ManagerFeature> features) {
+    Stream<LeaderLoop> core = Stream.of(
         new LeaderLoop("network key rotation", shared,
             () -> new NetworkKeyRotation(settings.secrets(), settings.networkKeyPeriod())),
         // Signing takes a while, and many nodes may join at once.
@@ -128,7 +113,6 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
         new LeaderLoop("schedules", shared, Schedules::new, Release.THIRD),
         new LeaderLoop("time-limits", shared, TimeLimits::new, Release.FOURTH),
         new LeaderLoop("exec-jobs", shared, () -> new ExecJobs(settings.commands()), Release.THIRD),
-        new LeaderLoop("volume-backups", shared, () -> new VolumeBackups(settings.volumes()), Release.FOURTH),
         new LeaderLoop("scaling", shared, () -> new Scaler(settings.use()), Release.THIRD),
         new LeaderLoop("one-offs", shared, AbandonedOneOffs::new, Release.FOURTH),
         new LeaderLoop("start-gate", shared, StartGate::new),
@@ -138,13 +122,8 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
         new LeaderLoop("volumes", shared, () -> new VolumeLoop(settings.drivers())),
         new LeaderLoop("volume-enforcer", shared, VolumeEnforcer::new),
         new LeaderLoop("image-pruning", shared, () -> new ImagePruning(settings.images()), Release.FOURTH),
-        new LeaderLoop("swarm-backups", shared, () -> new SwarmBackups(managers, settings.keepers(), settings.secrets()),
-            Release.FOURTH),
-        // These two act only on routes, which cannot be stored beside older managers.
-        new LeaderLoop("doors", shared, () -> new DoorService(shared.random())),
-        new LeaderLoop("route-certificates", shared, () -> new CertificateLoop(settings.hosts())),
-        new LeaderLoop("webhook", shared, () -> new WebhookLoop(settings.webhook(), managers, settings.problems())),
         new LeaderLoop("engines-beside", shared, CoLocatedEngines::new, Release.SECOND));
+    return Stream.concat(core, features.stream().flatMap(feature -> feature.loops(shared, managers).stream())).toList();
   }
 
   /**

@@ -15,6 +15,7 @@ import io.swarmd.api.v1.UpdateDoorSettingsRequest;
 import io.swarmd.api.v1.UpdateDoorSettingsResponse;
 import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.call.Calls;
+import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.route.RouteUse;
 import io.swarmd.http.ProviderClient;
@@ -36,14 +37,12 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.access.VisibleObjects;
-import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.route.RouteTable;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 
 /** The calls for routes (docs/reference/routes.md, 6). Members see the routes of their services. */
@@ -61,11 +60,10 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
   private final StoredPolicy policy = new StoredPolicy();
 
   /** @param reports adds what doors have reported of a route */
-  public RoutesService(Environment environment, Store store, ManagerGroup managers, Executor workers,
-      UnaryOperator<RouteStatus> reports) {
-    this.environment = environment;
-    this.calls = new Calls(environment, store, managers, workers);
-    this.store = store;
+  public RoutesService(ManagerContext manager, UnaryOperator<RouteStatus> reports) {
+    this.environment = manager.environment();
+    this.calls = manager.newCalls();
+    this.store = manager.store();
     this.reports = reports;
   }
 

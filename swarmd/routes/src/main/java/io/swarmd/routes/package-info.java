@@ -1,2 +1,2 @@
-/** Runs doors while the swarm has routes (docs/reference/routes.md, 2). */
+/** The managers' side of routes: runs proxies while the swarm has routes, and reports their status (docs/reference/routes.md). */
 package io.swarmd.routes;

@@ -25,7 +25,6 @@ import io.swarmd.model.access.Policy;
 import io.swarmd.model.route.DoorSecrets;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.secret.InternalSecrets;
-import io.swarmd.routes.RouteHealth;
 import io.swarmd.store.route.RouteTable;
 import java.time.Duration;
 import java.util.Map;

@@ -19,6 +19,9 @@ import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.api.v1.VolumeRun.Step;
 import io.swarmd.api.v1.VolumeStepAnswer;
 import io.swarmd.api.v1.VolumeStepCall;
+import io.swarmd.backups.BackupsFeature;
+import io.swarmd.backups.volume.BackedUpVolumes;
+import io.swarmd.backups.volume.BackupNodes;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.TargetSecrets;
@@ -26,16 +29,13 @@ import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
-import io.swarmd.backups.volume.BackupNodes;
 import io.swarmd.simulation.cluster.CheckedCluster;
 import io.swarmd.simulation.cluster.SimulatedManager;
 import io.swarmd.simulation.cluster.SimulatedWorker;
 import io.swarmd.simulation.machine.TaskBehavior;
 import io.swarmd.simulation.network.Conditions;
 import io.swarmd.store.Table;
-import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.store.local.LocalStore;
-import io.swarmd.alerts.HiddenProblems;
 import io.swarmd.store.simulated.LogFaults;
 import java.time.Duration;
 import java.time.Instant;
@@ -234,7 +234,7 @@ class VolumeBackupsTest {
   }
 
   private Optional<String> problem(Instant now) {
-    return new HiddenProblems(route -> route).find(store().view(), store().view(), now).stream()
+    return BackupsFeature.withoutStorage().problems(store().view(), store().view(), now)
         .filter(problem -> problem.getId().equals("data")).map(problem -> problem.getName() + ": " + problem.getText()).findAny();
   }
 

@@ -7,18 +7,12 @@ import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
 import io.swarmd.api.v1.BackupGrpc;
 import io.swarmd.api.v1.DriverAnswer;
 import io.swarmd.api.v1.DriverCall;
-import io.swarmd.api.v1.KeepBackupRequest;
-import io.swarmd.api.v1.KeptBackups;
 import io.swarmd.api.v1.OpenConnection;
-import io.swarmd.backups.swarm.BackupKeeper;
-import io.swarmd.backups.volume.CalledBackupNodes;
-import io.swarmd.backups.volume.TargetFoldersService;
+import io.swarmd.backups.BackupsFeature;
 import io.swarmd.controlapi.forward.LeaderChannels;
 import io.swarmd.controlapi.forward.LeaderProxy;
 import io.swarmd.controlapi.forward.Port;
@@ -98,7 +92,6 @@ import org.slf4j.LoggerFactory;
 public final class Manager implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Manager.class);
-  private static final int BACKUP_MINUTES = 30;
   private static final int STOP_SECONDS = 8;
   private static final int LAST_ANSWERS_SECONDS = 1;
   /** An election would take about as long, so waiting longer for a transfer is useless. */
@@ -145,11 +138,9 @@ public final class Manager implements AutoCloseable {
       raft.group().onChange(() -> links.keepOnly(raft.group().members()));
       connections = undo.keep(
           new ConnectionParts(environment, loops, store, raft.group(), settings.controlSocket()));
-      Restic.Folders folders = connections.folders::call;
+      BackupsFeature backups = BackupsFeature.over(connections.rpc, store, this::backupStub);
       parts = undo.keep(new ManagerParts(environment, loops, metrics, store, raft.group(), raft.log()::readBarrier,
-          settings.self(), new ManagerParts.Backups(Optional.of(
-              new BackupKeeper(settings.directory().path().resolve("backups"), target -> new Restic(target, folders))),
-              folders)));
+          settings.self(), backups, Optional.of(backups.keeperIn(settings.directory().path())::keep)));
       auditServices = List.of(new AuditService(store, audit), new ReportService(loops, store));
       volumeServices = parts.volumeServices(new NodeVolumeCalls(connections.rpc)::ask);
       audited = new AuditedCalls(store, AuditReporter.to(connections.leader));
@@ -166,8 +157,7 @@ public final class Manager implements AutoCloseable {
               settings.availability()),
           Stream.concat(connections.leaderParts(store).stream(),
               parts.leaderParts(connections::callDriver, connections.rpc::exec,
-                  new ImagesOnNodes(connections.images::list, connections.images::remove), this::keepBackup,
-                  new CalledBackupNodes(connections.rpc)).stream()).toList()));
+                  new ImagesOnNodes(connections.images::list, connections.images::remove)).stream()).toList()));
       Authorization gate = Authorization.remote(() -> identity.current().organization(), this::isRemoved);
       remote = serveRemote(settings, gate);
       undo.keep(remote::shutdownNow);
@@ -232,18 +222,9 @@ public final class Manager implements AutoCloseable {
   }
 
   /** This manager asks itself by its socket, as it may not reach its own address. It may lead before that socket is served. */
-  private CompletableFuture<KeptBackups> keepBackup(Member manager, String target) {
-    BackupGrpc.BackupBlockingStub keeper = manager.raftId() == raft.group().ownRaftId()
+  private BackupGrpc.BackupBlockingStub backupStub(Member manager) {
+    return manager.raftId() == raft.group().ownRaftId()
         ? BackupGrpc.newBlockingStub(connections.leader).withWaitForReady() : BackupGrpc.newBlockingStub(links.to(manager));
-    return CompletableFuture.supplyAsync(() -> {
-      try {
-        return keeper.withDeadlineAfter(BACKUP_MINUTES, TimeUnit.MINUTES)
-            .keepBackup(KeepBackupRequest.newBuilder().setTarget(target).build());
-      } catch (StatusRuntimeException failed) {
-        throw new IllegalStateException(failed.getStatus().getCode() == Status.Code.FAILED_PRECONDITION
-            ? failed.getStatus().getDescription() : "the manager does not answer", failed);
-      }
-    }, Thread::startVirtualThread);
   }
 
   private boolean isRemoved(String nodeId) {
@@ -327,17 +308,25 @@ public final class Manager implements AutoCloseable {
     connections.close();
     remote.shutdown();
     control.close();
+    boolean interrupted = awaitRemote();
+    endLog();
+    // Calls that ended with the log finish in a moment. A node that connected at the last moment may take longer.
+    interrupted |= awaitRemote();
+    remote.shutdownNow();
+    parts.close();
+    loops.close();
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Returns and clears the thread's interrupt status, with which the log could not flush its files. */
+  private boolean awaitRemote() {
     try {
       remote.awaitTermination(LAST_ANSWERS_SECONDS, TimeUnit.SECONDS);
-      endLog();
-      // Calls that ended with the log finish in a moment. A node that connected at the last moment may take longer.
-      if (!remote.awaitTermination(LAST_ANSWERS_SECONDS, TimeUnit.SECONDS)) {
-        remote.shutdownNow();
-      }
-      parts.close();
-      loops.close();
+      return Thread.interrupted();
     } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
+      return true;
     }
   }
 
@@ -369,7 +358,6 @@ public final class Manager implements AutoCloseable {
     private final ImagesService images;
     private final ImageLookup lookup;
     private final VolumeMovesService moves;
-    private final TargetFoldersService folders;
 
     /** @param lasting environment for parts that live as long as the manager */
     ConnectionParts(Environment environment, Environment lasting, Store store, ManagerGroup group, Path controlSocket) {
@@ -380,13 +368,12 @@ public final class Manager implements AutoCloseable {
       this.images = new ImagesService(store, rpc);
       this.lookup = new NodeImageLookup(environment, store, ImageCalls.over(rpc));
       this.moves = new VolumeMovesService(store, rpc);
-      this.folders = new TargetFoldersService(store, rpc);
     }
 
     /** The services of both the remote port and the control socket. */
     List<BindableService> services() {
       return List.of(connections, new ConnectionRequestsService(nodeCalls::get, Thread::startVirtualThread),
-          images, moves, folders, new ImageSourcesService(imageFinder::get));
+          images, moves, new ImageSourcesService(imageFinder::get));
     }
 
     /**

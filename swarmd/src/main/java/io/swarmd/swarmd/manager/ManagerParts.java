@@ -2,17 +2,12 @@ package io.swarmd.swarmd.manager;
 
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
-import io.swarmd.alerts.HiddenProblems;
+import io.swarmd.alerts.AlertsFeature;
 import io.swarmd.alerts.HttpWebhook;
-import io.swarmd.alerts.ProblemsService;
 import io.swarmd.allocator.AllocatorSettings;
 import io.swarmd.allocator.key.NetworkKeyRotation;
-import io.swarmd.backups.swarm.BackupKeeper;
-import io.swarmd.backups.swarm.BackupKeepers;
-import io.swarmd.backups.swarm.SwarmBackupsService;
-import io.swarmd.backups.target.BackupTargetsService;
-import io.swarmd.backups.volume.BackupNodes;
-import io.swarmd.backups.volume.VolumeBackupsService;
+import io.swarmd.backups.BackupsFeature;
+import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.ca.issuance.CertificateIssuer;
 import io.swarmd.ca.service.NodeCertificateService;
 import io.swarmd.ca.service.RootService;
@@ -21,6 +16,7 @@ import io.swarmd.controlapi.FarewellService;
 import io.swarmd.controlapi.ResourceAllocatorService;
 import io.swarmd.controlapi.access.AccessCheck;
 import io.swarmd.controlapi.access.AccessService;
+import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeHomesService;
 import io.swarmd.controlapi.home.VolumeNodes;
@@ -45,6 +41,7 @@ import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.identity.transport.NodeChannels;
 import io.swarmd.leader.LeaderLoop;
+import io.swarmd.leader.ManagerFeature;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SharedLoop;
@@ -56,8 +53,8 @@ import io.swarmd.membership.service.RaftService;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.orchestrator.schedule.TaskCommands;
 import io.swarmd.raftstore.backup.BackupService;
-import io.swarmd.restic.Restic;
-import io.swarmd.routes.RoutesService;
+import io.swarmd.routes.RouteHealth;
+import io.swarmd.routes.RoutesFeature;
 import io.swarmd.routes.certificate.AcmeAuthorities;
 import io.swarmd.scheduler.waiting.CapacityService;
 import io.swarmd.scheduler.waiting.WaitingService;
@@ -75,6 +72,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The parts of a manager above the store: the services it binds and the loops its leader runs. */
 final class ManagerParts implements AutoCloseable {
@@ -92,16 +90,6 @@ final class ManagerParts implements AutoCloseable {
    */
   record Self(NodeIdentity identity, HostAndPort advertised, AllocatorSettings allocation, Duration lateRenewal,
       SecretProvider secretDrivers) {}
-
-  /**
-   * Where this manager can keep backups.
-   *
-   * @param keeper empty without a state directory
-   */
-  record Backups(Optional<BackupKeeper> keeper, Restic.Folders folders) {
-
-    static final Backups NONE = new Backups(Optional.empty(), Restic.Folders.NONE);
-  }
 
   private final Environment environment;
   private final Environment lasting;
@@ -121,18 +109,18 @@ final class ManagerParts implements AutoCloseable {
   private final UsageTracker usage;
   /** For loops that one change wakes together: they share a thread while they have little to do. */
   private final Environment together;
-  private final Backups backups;
-  private final HttpWebhook webhook = new HttpWebhook(workers);
-  private final HiddenProblems hiddenProblems;
+  private final Optional<BackupService.Keeper> keeper;
+  private final List<ManagerFeature> features;
 
   /**
    * The parts of one manager.
    *
    * @param lasting for what lives as long as the manager; its loops are closed with it
    * @param barrier done when all that was committed before is in the store
+   * @param keeper empty without a state directory
    */
   ManagerParts(Environment environment, Environment lasting, Metrics metrics, Store store, ManagerGroup group,
-      Supplier<CompletableFuture<Void>> barrier, Self self, Backups backups) {
+      Supplier<CompletableFuture<Void>> barrier, Self self, BackupsFeature backups, Optional<BackupService.Keeper> keeper) {
     this.environment = environment;
     this.lasting = lasting;
     this.metrics = metrics;
@@ -140,7 +128,7 @@ final class ManagerParts implements AutoCloseable {
     this.group = group;
     this.barrier = barrier;
     this.self = self;
-    this.backups = backups;
+    this.keeper = keeper;
     this.externals = new CfsslAuthorities(self.identity());
     this.watches = new WatchService(lasting, store);
     this.together = new SharedLoop(lasting, "loops");
@@ -153,7 +141,8 @@ final class ManagerParts implements AutoCloseable {
     });
     this.networks = new NetworkFeed(together, store, NetworkLimits.standard());
     this.usage = new UsageTracker(lasting, store);
-    this.hiddenProblems = new HiddenProblems(usage.doors()::addTo);
+    RoutesFeature routes = new RoutesFeature(new AcmeAuthorities(), usage.doors()::addTo);
+    this.features = List.of(routes, backups, new AlertsFeature(new HttpWebhook(workers), List.of(routes, backups)));
     this.membership = new Membership(environment, store, group, new ChannelHealthProbe(
         address -> NodeChannels.toManager(self.identity(), address).build()));
   }
@@ -161,13 +150,10 @@ final class ManagerParts implements AutoCloseable {
   /** What both the remote port and the control socket serve. */
   List<BindableService> services(ImageLookup images) {
     WaitingService waiting = new WaitingService(store, workers, RouteHealth::advice);
-    return List.of(
+    ManagerContext context = new ManagerContext(lasting, store, group, workers);
+    return Stream.concat(features.stream().flatMap(feature -> feature.services(context).stream()), Stream.of(
         new ControlService(lasting, store, group, workers, externals, waiting::adviseOn, self.secretDrivers()::has, images),
         new AccessService(lasting, store, group, workers),
-        new RoutesService(lasting, store, group, workers, usage.doors()::addTo),
-        new BackupTargetsService(lasting, store, group, workers, backups.folders()),
-        new ProblemsService(lasting, store, group, workers, hiddenProblems, webhook),
-        new VolumeBackupsService(lasting, store, group, workers, backups.folders()),
         watches,
         new LoginService(lasting, store, group, workers),
         new ResourceAllocatorService(lasting, store, group, workers),
@@ -181,10 +167,8 @@ final class ManagerParts implements AutoCloseable {
         new CapacityService(store, workers),
         UsageServices.reports(usage),
         UsageServices.lists(usage),
-        new SwarmBackupsService(lasting, store, group, workers),
         new BackupService(environment, store::view,
-            () -> group.members().stream().map(ManagerGroup.Member::address).toList(), barrier, workers,
-            backups.keeper().map(keeper -> keeper::keep)));
+            () -> group.members().stream().map(ManagerGroup.Member::address).toList(), barrier, workers, keeper))).toList();
   }
 
   /** The services for local volumes, which both serve too. */
@@ -206,14 +190,12 @@ final class ManagerParts implements AutoCloseable {
   }
 
   /** @param drivers make cluster volumes */
-  List<Leadership.Part> leaderParts(DriverControllers drivers, TaskCommands commands, ImagesOnNodes images,
-      BackupKeepers keepers, BackupNodes volumes) {
+  List<Leadership.Part> leaderParts(DriverControllers drivers, TaskCommands commands, ImagesOnNodes images) {
     List<Leadership.Part> parts = new ArrayList<>();
     LeaderLoop.Settings settings = new LeaderLoop.Settings(
         new SecureRandom(), KEY_PERIOD, CertificateIssuer.Source.KEY, externals, self.allocation(),
-        drivers.whileLeading(store), commands, usage, usage.requests(), new AcmeAuthorities(), images, keepers, volumes,
-        webhook, hiddenProblems);
-    for (LeaderLoop loop : LeaderLoop.all(environment, together, group, settings)) {
+        drivers.whileLeading(store), commands, usage, usage.requests(), images);
+    for (LeaderLoop loop : LeaderLoop.all(environment, together, group, settings, features)) {
       parts.add(new Leadership.Part(loop.name(), term -> loop.start(store, term, metrics)::run));
     }
     // The broker before the dispatcher: a node that has a session finds it.

@@ -6,6 +6,7 @@ import io.grpc.ServerBuilder;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.swarmd.allocator.AllocatorSettings;
+import io.swarmd.backups.BackupsFeature;
 import io.swarmd.ca.service.NodeCertificateService;
 import io.swarmd.controlapi.forward.LeaderChannels;
 import io.swarmd.controlapi.forward.LeaderProxy;
@@ -16,10 +17,8 @@ import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.Metrics;
-import io.swarmd.backups.volume.BackupNodes;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.orchestrator.schedule.TaskCommands;
-import io.swarmd.backups.swarm.BackupKeepers;
 import io.swarmd.store.ReplicatedLog;
 import io.swarmd.store.Store;
 import io.swarmd.store.Transaction;
@@ -32,6 +31,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -79,10 +79,9 @@ public final class MemoryManager implements AutoCloseable {
       store = undo.keep(LocalStore.start(environment, log, Metrics.NONE));
       parts = undo.keep(new ManagerParts(environment, loops, Metrics.NONE, store, place.group(), store::readBarrier,
           new ManagerParts.Self(identity, new HostAndPort("127.0.0.1", 0), AllocatorSettings.DEFAULTS,
-              NodeCertificateService.LATE_RENEWAL, SecretProvider.NONE), ManagerParts.Backups.NONE));
+              NodeCertificateService.LATE_RENEWAL, SecretProvider.NONE), BackupsFeature.withoutStorage(), Optional.empty()));
       List<Leadership.Part> leading = new ArrayList<>(
-          parts.leaderParts(DriverControllers.NONE, TaskCommands.NONE, ImagesOnNodes.NONE,
-              BackupKeepers.NONE, BackupNodes.NONE));
+          parts.leaderParts(DriverControllers.NONE, TaskCommands.NONE, ImagesOnNodes.NONE));
       leading.add(new Leadership.Part("news", term -> {
         leads.run();
         return () -> {};

@@ -3,14 +3,17 @@ package io.swarmd.swarmd.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.swarmd.alerts.AlertsFeature;
 import io.swarmd.allocator.AllocatorSettings;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.Service;
+import io.swarmd.backups.BackupsFeature;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.routes.RoutesFeature;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.StoreFixture;
 import java.security.SecureRandom;
@@ -39,7 +42,7 @@ class LoopsDuringUpgradeTest {
 
   /** These loops need no settings. */
   private List<Runnable> lead() {
-    List<Runnable> stops = LeaderLoop.all(environment, environment, null, null).stream()
+    List<Runnable> stops = LeaderLoop.all(environment, environment, null, null, List.of()).stream()
         .filter(loop -> Set.of("tunnels", "schedules", "task-orchestrator").contains(loop.name()))
         .map(loop -> loop.start(store.store(), store.term(), Metrics.NONE)).toList();
     environment.runDue();
@@ -86,8 +89,9 @@ class LoopsDuringUpgradeTest {
   @Test
   void eachLoopHasOneName() {
     LeaderLoop.Settings settings = new LeaderLoop.Settings(new SecureRandom(), Duration.ofHours(1), null, null,
-        AllocatorSettings.DEFAULTS, null, null, null, null, null, null, null, null, null, null);
-    assertThat(LeaderLoop.all(environment, environment, null, settings))
+        AllocatorSettings.DEFAULTS, null, null, null, null, null);
+    assertThat(LeaderLoop.all(environment, environment, null, settings,
+        List.of(new RoutesFeature(null, null), BackupsFeature.withoutStorage(), new AlertsFeature(null, List.of()))))
         .allSatisfy(loop -> assertThat(loop.control().get().name()).isEqualTo(loop.name()));
   }
 }

@@ -1,7 +1,9 @@
 package io.swarmd.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -10,6 +12,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.swarmd.store.ControlLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -48,6 +51,17 @@ class LayeringTest {
   @ArchTest static final ArchRule swarmctl = knowsNoOtherPart("swarmctl");
   @ArchTest static final ArchRule gossip = knowsNoOtherPart("gossip");
   @ArchTest static final ArchRule volumes = knowsNoOtherPart("volumes");
+
+  @ArchTest static final ArchRule featuresDoNotKnowEachOther =
+      slices().matching("io.swarmd.(routes|backups|alerts)..").should().notDependOnEachOther();
+
+  @ArchTest static final ArchRule onlyTheDaemonAndTheSimulationKnowFeatures =
+      noClasses().that().resideOutsideOfPackages(packagesOf(Stream.of("routes", "backups", "alerts", "swarmd", "simulation")))
+          .should().dependOnClassesThat().resideInAnyPackage(packagesOf(Stream.of("routes", "backups", "alerts")));
+
+  @ArchTest static final ArchRule loopsTrackCallsWithAsyncCalls =
+      noClasses().that().areAssignableTo(ControlLoop.class)
+          .should().callMethodWhere(target(nameMatching("whenComplete|thenRun|thenAccept|isDone")));
 
   @ArchTest static final ArchRule gossipNeedsNothingOfTheCluster =
       noClasses().that().resideInAPackage("io.swarmd.gossip..")
@@ -156,7 +170,7 @@ class LayeringTest {
   @ArchTest static final ArchRule nothingAboveTheWireReadsTheRealClock =
       noClasses().that().resideInAnyPackage("io.swarmd.orchestrator..", "io.swarmd.scheduler..", "io.swarmd.allocator..",
               "io.swarmd.dispatcher..", "io.swarmd.ca..", "io.swarmd.model..", "io.swarmd.store..", "io.swarmd.membership..",
-              "io.swarmd.gossip..", "io.swarmd.volumes..")
+              "io.swarmd.gossip..", "io.swarmd.volumes..", "io.swarmd.routes..", "io.swarmd.backups..", "io.swarmd.alerts..")
           .should().callMethod(System.class, "currentTimeMillis")
           .orShould().callMethod(System.class, "nanoTime")
           .orShould().callMethod(java.time.Instant.class, "now")

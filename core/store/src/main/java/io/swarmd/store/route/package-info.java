@@ -1,2 +1,2 @@
-/** Finds the routes of a swarm, and says whether they work. */
+/** The route table, which the allocator, the dispatcher and the control API all read. */
 package io.swarmd.store.route;

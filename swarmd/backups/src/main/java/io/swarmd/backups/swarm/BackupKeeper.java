@@ -1,9 +1,11 @@
 package io.swarmd.backups.swarm;
 
+import io.swarmd.api.Cluster;
 import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.KeptBackup;
 import io.swarmd.api.v1.KeptBackups;
+import io.swarmd.backups.target.Targets;
 import io.swarmd.identity.file.DurableFile;
 import io.swarmd.identity.file.FileFailure;
 import io.swarmd.identity.lock.UnlockKey;
@@ -13,7 +15,6 @@ import io.swarmd.model.time.WireTime;
 import io.swarmd.restic.Restic;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.backups.target.Targets;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -24,6 +25,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;

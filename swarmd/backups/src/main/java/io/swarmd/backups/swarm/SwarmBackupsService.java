@@ -8,21 +8,19 @@ import io.swarmd.api.v1.ListSwarmBackupsRequest;
 import io.swarmd.api.v1.RequestSwarmBackupRequest;
 import io.swarmd.api.v1.SwarmBackupState;
 import io.swarmd.api.v1.SwarmBackupsGrpc;
+import io.swarmd.backups.target.Targets;
 import io.swarmd.controlapi.call.Calls;
+import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.release.Need;
 import io.swarmd.model.time.WireTime;
-import io.swarmd.store.Store;
 import io.swarmd.store.StoreException;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
-import io.swarmd.backups.target.Targets;
-import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.release.UpgradeGate;
 import java.security.SecureRandom;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 
 /** The calls for the backups that managers make of the swarm, on the leader. They are for admins. */
@@ -33,9 +31,9 @@ public final class SwarmBackupsService extends SwarmBackupsGrpc.SwarmBackupsImpl
   private final SecureRandom secrets = new SecureRandom();
 
   /** @param workers compute and send the responses */
-  public SwarmBackupsService(Environment environment, Store store, ManagerGroup managers, Executor workers) {
-    this.environment = environment;
-    this.calls = new Calls(environment, store, managers, workers);
+  public SwarmBackupsService(ManagerContext manager) {
+    this.environment = manager.environment();
+    this.calls = manager.newCalls();
   }
 
   @Override

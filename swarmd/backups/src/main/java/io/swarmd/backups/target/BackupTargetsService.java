@@ -13,8 +13,8 @@ import io.swarmd.api.v1.RemoveBackupTargetRequest;
 import io.swarmd.api.v1.RemoveBackupTargetResponse;
 import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.call.Calls;
+import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.call.Refusal;
-import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.node.NetworkCarrier;
@@ -29,8 +29,6 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredPolicy;
-import io.swarmd.backups.target.Targets;
-import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.release.UpgradeGate;
 import java.io.IOException;
 import java.time.Duration;
@@ -65,11 +63,10 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
   }
 
   /** @param workers compute and send the responses, and wait for restic */
-  public BackupTargetsService(Environment environment, Store store, ManagerGroup managers, Executor workers,
-      Restic.Folders folders) {
-    this.calls = new Calls(environment, store, managers, workers);
-    this.store = store;
-    this.workers = workers;
+  public BackupTargetsService(ManagerContext manager, Restic.Folders folders) {
+    this.calls = manager.newCalls();
+    this.store = manager.store();
+    this.workers = manager.workers();
     this.folders = folders;
   }
 

@@ -1,2 +1,2 @@
-/** The calls for the targets of backups, and for backups of volumes. */
+/** The restic repositories that backups are stored in. */
 package io.swarmd.backups.target;

@@ -6,7 +6,6 @@ import io.swarmd.api.v1.VolumeStepAnswer;
 import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.dispatcher.connection.NodeRpc;
 import io.swarmd.dispatcher.move.NodeVolumeCalls;
-import io.swarmd.backups.volume.BackupNodes;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

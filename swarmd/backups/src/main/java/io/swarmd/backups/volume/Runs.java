@@ -16,7 +16,6 @@ import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
-import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.store.home.Homes;
 import java.time.Duration;
 import java.time.Instant;

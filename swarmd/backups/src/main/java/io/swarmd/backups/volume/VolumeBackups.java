@@ -27,7 +27,6 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
-import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.store.control.Reconciler;
 import java.time.Duration;
 import java.time.Instant;

@@ -20,8 +20,8 @@ import io.swarmd.api.v1.VolumeBackupsGrpc;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.backups.target.BackupTargetsService;
 import io.swarmd.backups.target.Targets;
-import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.controlapi.call.Calls;
+import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.home.VolumeUses;
 import io.swarmd.loop.Environment;
@@ -44,7 +44,6 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.access.Teams;
-import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.home.Homes;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -76,12 +75,11 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   private final Semaphore dumpTurns = new Semaphore(4, true);
 
   /** @param workers compute and send the responses, and wait for restic */
-  public VolumeBackupsService(Environment environment, Store store, ManagerGroup managers, Executor workers,
-      Restic.Folders folders) {
-    this.environment = environment;
-    this.calls = new Calls(environment, store, managers, workers);
-    this.store = store;
-    this.workers = workers;
+  public VolumeBackupsService(ManagerContext manager, Restic.Folders folders) {
+    this.environment = manager.environment();
+    this.calls = manager.newCalls();
+    this.store = manager.store();
+    this.workers = manager.workers();
     this.folders = folders;
   }
 

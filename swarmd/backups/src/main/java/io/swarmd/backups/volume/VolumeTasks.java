@@ -18,7 +18,6 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
-import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.store.home.Homes;
 import java.util.Comparator;
 import java.util.List;

@@ -21,7 +21,6 @@ import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.StoredPolicy;
-import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.release.UpgradeGate;
 import java.util.ArrayList;
@@ -32,6 +31,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 

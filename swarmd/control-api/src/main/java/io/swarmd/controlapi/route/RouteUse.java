@@ -95,7 +95,7 @@ public final class RouteUse {
         .anyMatch(its -> its.getPublishedPort() == port && its.getProtocol() == PortConfig.Protocol.TCP);
   }
 
-  static void checkPortsAreFree(StoreView visible, StoreView all, DoorSettings settings) {
+  public static void checkPortsAreFree(StoreView visible, StoreView all, DoorSettings settings) {
     for (int port : Door.ports(settings)) {
       all.find(Index.SERVICE_BY_PORT, Integer.toString(port)).stream()
           .filter(other -> !Door.is(other.getSpec().getAnnotations()) && publishes(other.getSpec(), port)).findFirst()

@@ -1,2 +1,2 @@
-/** The calls for routes, and the checks of services and secrets that routes concern. */
+/** Validates the routes in writes of services and secrets. */
 package io.swarmd.controlapi.route;

@@ -2,11 +2,11 @@ package io.swarmd.routes.certificate;
 
 import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.api.v1.IssuedChain;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.routes.certificate.HostAuthorities.Failure;
 import io.swarmd.routes.certificate.HostAuthorities.Order;
 import io.swarmd.routes.certificate.HostAuthorities.Reach;
 import io.swarmd.routes.certificate.HostAuthorities.Window;
-import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

@@ -1,25 +1,27 @@
 package io.swarmd.simulation.cluster;
 
+import io.swarmd.alerts.AlertsFeature;
 import io.swarmd.allocator.AllocatorSettings;
 import io.swarmd.allocator.key.NetworkKeyRotation;
 import io.swarmd.api.v1.CommandEnd;
 import io.swarmd.api.v1.TaskCommand;
-import io.swarmd.routes.certificate.HostAuthorities;
+import io.swarmd.backups.BackupsFeature;
+import io.swarmd.backups.swarm.BackupKeepers;
+import io.swarmd.backups.volume.BackupNodes;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.usage.UsageTracker;
 import io.swarmd.identity.external.ExternalAuthorities;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SharedLoop;
-import io.swarmd.backups.volume.BackupNodes;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
-import io.swarmd.backups.swarm.BackupKeepers;
+import io.swarmd.routes.RoutesFeature;
+import io.swarmd.routes.certificate.HostAuthorities;
 import io.swarmd.simulation.certificate.SimulatedIssuer;
 import io.swarmd.simulation.machine.ProcessEnvironment;
 import io.swarmd.simulation.observe.Observer;
 import io.swarmd.store.Store;
 import io.swarmd.store.group.ManagerGroup;
-import io.swarmd.alerts.HiddenProblems;
 import io.swarmd.volumes.DriverControllers;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -48,11 +50,14 @@ final class Leadership {
     this.group = group;
     this.nodeId = nodeId;
     this.observer = observer;
+    Secrets secrets = new Secrets(environment.random());
+    RoutesFeature routes = new RoutesFeature(hosts, usage.doors()::addTo);
+    BackupsFeature backups = new BackupsFeature(volumes, keepers, Optional.empty(), secrets);
     this.loops = LeaderLoop.all(environment, new SharedLoop(environment, "loops"), group, new LeaderLoop.Settings(
-        new Secrets(environment.random()), NetworkKeyRotation.PERIOD, SimulatedIssuer::of,
+        secrets, NetworkKeyRotation.PERIOD, SimulatedIssuer::of,
         ExternalAuthorities.unreachable(), AllocatorSettings.DEFAULTS,
-        drivers.whileLeading(store), this::runCommand, usage, usage.requests(), hosts, images, keepers, volumes,
-        observer::webhookIsCalled, new HiddenProblems(usage.doors()::addTo)));
+        drivers.whileLeading(store), this::runCommand, usage, usage.requests(), images),
+        List.of(routes, backups, new AlertsFeature(observer::webhookIsCalled, List.of(routes, backups))));
     store.onLeadership(environment.newLoop("leadership"), this::changed);
   }
 

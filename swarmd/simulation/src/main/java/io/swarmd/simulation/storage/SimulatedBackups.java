@@ -2,11 +2,11 @@ package io.swarmd.simulation.storage;
 
 import io.swarmd.api.v1.KeptBackup;
 import io.swarmd.api.v1.KeptBackups;
+import io.swarmd.backups.swarm.BackupKeepers;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.time.WireTime;
-import io.swarmd.backups.swarm.BackupKeepers;
 import io.swarmd.simulation.network.Network;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,0 +1,96 @@
+package io.swarmd.backups;
+
+import io.grpc.BindableService;
+import io.swarmd.api.v1.BackupGrpc.BackupBlockingStub;
+import io.swarmd.api.v1.Problem;
+import io.swarmd.backups.swarm.BackupKeeper;
+import io.swarmd.backups.swarm.BackupKeepers;
+import io.swarmd.backups.swarm.SwarmBackups;
+import io.swarmd.backups.swarm.SwarmBackupsService;
+import io.swarmd.backups.target.BackupTargetsService;
+import io.swarmd.backups.volume.BackedUpVolumes;
+import io.swarmd.backups.volume.BackupNodes;
+import io.swarmd.backups.volume.CalledBackupNodes;
+import io.swarmd.backups.volume.TargetFoldersService;
+import io.swarmd.backups.volume.VolumeBackups;
+import io.swarmd.backups.volume.VolumeBackupsService;
+import io.swarmd.controlapi.call.ManagerContext;
+import io.swarmd.dispatcher.connection.NodeRpc;
+import io.swarmd.identity.restic.Restic;
+import io.swarmd.leader.LeaderLoop;
+import io.swarmd.leader.ManagerFeature;
+import io.swarmd.loop.Environment;
+import io.swarmd.model.backup.SwarmBackupRecord;
+import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.problem.ProblemRules;
+import io.swarmd.model.release.Release;
+import io.swarmd.store.Store;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.group.ManagerGroup;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Backups of volumes and of the swarm's state.
+ *
+ * @param folders reaches the targets that are directories on nodes
+ * @param secrets generates the restore key
+ */
+public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<TargetFoldersService> folders,
+    SecureRandom secrets) implements ManagerFeature {
+
+  /** For a swarm in memory, which cannot store backups. */
+  public static BackupsFeature withoutStorage() {
+    return new BackupsFeature(BackupNodes.NONE, BackupKeepers.NONE, Optional.empty(), new SecureRandom());
+  }
+
+  public static BackupsFeature over(NodeRpc rpc, Store store, Function<ManagerGroup.Member, BackupBlockingStub> managers) {
+    return new BackupsFeature(new CalledBackupNodes(rpc), BackupKeepers.over(managers),
+        Optional.of(new TargetFoldersService(store, rpc)), new SecureRandom());
+  }
+
+  public BackupKeeper keeperIn(Path stateDirectory) {
+    return new BackupKeeper(stateDirectory.resolve("backups"), target -> new Restic(target, folderCalls()));
+  }
+
+  private Restic.Folders folderCalls() {
+    return folders.<Restic.Folders>map(service -> service::call).orElse(Restic.Folders.NONE);
+  }
+
+  @Override
+  public List<LeaderLoop> loops(Environment environment, ManagerGroup managers) {
+    return List.of(new LeaderLoop("volume-backups", environment, () -> new VolumeBackups(nodes), Release.FOURTH),
+        new LeaderLoop("swarm-backups", environment, () -> new SwarmBackups(managers, keepers, secrets), Release.FOURTH));
+  }
+
+  @Override
+  public List<BindableService> services(ManagerContext manager) {
+    return Stream.<BindableService>concat(folders.stream(), Stream.of(new BackupTargetsService(manager, folderCalls()),
+        new VolumeBackupsService(manager, folderCalls()), new SwarmBackupsService(manager))).toList();
+  }
+
+  @Override
+  public Stream<Problem> problems(StoreView all, StoreView visible, Instant now) {
+    return Stream.concat(ofSwarmBackups(visible, now), ofVolumeBackups(visible, now));
+  }
+
+  /** Members see those of their volumes, and viewers see no reasons. */
+  private static Stream<Problem> ofVolumeBackups(StoreView visible, Instant now) {
+    return BackedUpVolumes.resources(visible).stream().flatMap(resource -> VolumeBackup.of(resource).stream())
+        .flatMap(state -> VolumeBackup.trouble(state, now)
+            .map(text -> ProblemRules.of("backup", state.getVolume(), "volume " + state.getVolume(), text).build()).stream());
+  }
+
+  /** Only admins see the record. Ids have a blank, which the name of no volume has. */
+  private static Stream<Problem> ofSwarmBackups(StoreView visible, Instant now) {
+    return SwarmBackupRecord.read(visible.get(Table.RESOURCE, SwarmBackupRecord.ID)).getPlacesList().stream()
+        .flatMap(place -> SwarmBackupRecord.problem(place, now)
+            .map(text -> ProblemRules.of("backup", "swarm " + SwarmBackupRecord.id(place), "the swarm", text).build()).stream());
+  }
+}

@@ -1,0 +1,29 @@
+package io.swarmd.leader;
+
+import io.grpc.BindableService;
+import io.swarmd.api.v1.Problem;
+import io.swarmd.controlapi.call.ManagerContext;
+import io.swarmd.loop.Environment;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.group.ManagerGroup;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What a feature adds to a manager. The daemon and the simulation both run a list of these. */
+public interface ManagerFeature {
+
+  List<LeaderLoop> loops(Environment environment, ManagerGroup managers);
+
+  /** Served on the remote port and on the control socket. */
+  List<BindableService> services(ManagerContext manager);
+
+  /**
+   * Returns the problems that clients cannot derive from the objects they watch.
+   *
+   * @param visible the part of the store that the reader may see
+   */
+  default Stream<Problem> problems(StoreView all, StoreView visible, Instant now) {
+    return Stream.empty();
+  }
+}

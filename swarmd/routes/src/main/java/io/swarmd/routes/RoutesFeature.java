@@ -1,0 +1,46 @@
+package io.swarmd.routes;
+
+import io.grpc.BindableService;
+import io.swarmd.api.v1.Problem;
+import io.swarmd.api.v1.RouteStatus;
+import io.swarmd.controlapi.call.ManagerContext;
+import io.swarmd.leader.LeaderLoop;
+import io.swarmd.leader.ManagerFeature;
+import io.swarmd.loop.Environment;
+import io.swarmd.model.problem.ProblemRules;
+import io.swarmd.routes.certificate.CertificateLoop;
+import io.swarmd.routes.certificate.HostAuthorities;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.group.ManagerGroup;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** @param reports adds what proxies have reported about a route */
+public record RoutesFeature(HostAuthorities authorities, UnaryOperator<RouteStatus> reports) implements ManagerFeature {
+
+  /** They need no release: routes cannot be stored while there are older managers. */
+  @Override
+  public List<LeaderLoop> loops(Environment environment, ManagerGroup managers) {
+    return List.of(new LeaderLoop("doors", environment, () -> new DoorService(environment.random())),
+        new LeaderLoop("route-certificates", environment, () -> new CertificateLoop(authorities)));
+  }
+
+  @Override
+  public List<BindableService> services(ManagerContext manager) {
+    return List.of(new RoutesService(manager, reports));
+  }
+
+  /** A service without tasks has a problem of its own. */
+  @Override
+  public Stream<Problem> problems(StoreView all, StoreView visible, Instant now) {
+    return new RouteHealth(all, now).routes().stream()
+        .filter(route -> visible.get(Table.SERVICE, route.getServiceId()).isPresent())
+        .map(route -> route.getProblem().isEmpty() ? reports.apply(route) : route)
+        .filter(route -> !route.getProblem().isEmpty() && !route.getProblem().startsWith(RouteHealth.NO_TASK))
+        .map(route -> ProblemRules.of("route", route.getServiceId() + " " + route.getName(),
+            route.getTarget().isEmpty() ? route.getServiceName() : route.getName(), route.getProblem()).build());
+  }
+}
