@@ -16,6 +16,10 @@ import io.swarmd.store.Outcome;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.control.AsyncCall;
+import io.swarmd.store.control.AsyncCalls;
+import io.swarmd.store.control.CallPolicy;
+import io.swarmd.store.control.CallResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,10 +30,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,14 +48,22 @@ public final class SigningLoop implements ControlLoop {
   private static final int SIGNATURES_PER_TURN = 64;
   /** The most concurrent orders at external authorities; others wait. */
   private static final int ORDERS_AT_ONCE = 4;
+  private static final CallPolicy ORDER = CallPolicy.withTimeout(Duration.ofMinutes(5));
+
+  /** @param asked the node's record when the order was placed */
+  private record FinishedOrder(String nodeId, Certificate asked, ExternalSigner signer, NodeOrder order,
+      CallResult<byte[]> result) {}
 
   /** Nodes to check, in order of arrival; each at most once. */
   private final Set<String> due = new LinkedHashSet<>();
   private final Set<String> inFlight = new HashSet<>();
   private final Set<String> waiting = new LinkedHashSet<>();
-  private final PendingOrders orders;
+  private final AsyncCalls calls = new AsyncCalls();
+  /** The calls in flight, by node. */
+  private final Map<String, AsyncCall<byte[]>> orders = new HashMap<>();
+  private final List<FinishedOrder> finished = new ArrayList<>();
+  private final ExternalAuthorities authorities;
   private final CertificateIssuer.Source issuers;
-  private Runnable wake = () -> { };
   private Optional<Signer> signer = Optional.empty();
   private Optional<Instant> retryAt = Optional.empty();
   /** Set during the pause after a failure of external authorities. */
@@ -68,7 +77,7 @@ public final class SigningLoop implements ControlLoop {
 
   /** @param issuers for clusters that have a key of their own */
   public SigningLoop(ExternalAuthorities authorities, CertificateIssuer.Source issuers) {
-    this.orders = new PendingOrders(authorities);
+    this.authorities = authorities;
     this.issuers = issuers;
   }
 
@@ -84,7 +93,7 @@ public final class SigningLoop implements ControlLoop {
 
   @Override
   public void wakeBy(Runnable waker) {
-    wake = waker;
+    calls.wakeBy(waker);
   }
 
   @Override
@@ -92,7 +101,9 @@ public final class SigningLoop implements ControlLoop {
     due.clear();
     inFlight.clear();
     waiting.clear();
-    orders.forgetAll();
+    orders.values().forEach(AsyncCall::cancel);
+    orders.clear();
+    finished.clear();
     retryAt = Optional.empty();
     askAgainAt = Optional.empty();
     failedLast = false;
@@ -174,24 +185,25 @@ public final class SigningLoop implements ControlLoop {
     if (!due.isEmpty() && maySign()) {
       return Optional.of(lastTurn);
     }
-    return retryAt.isPresent() && askAgainAt.isPresent() && askAgainAt.get().isBefore(retryAt.get())
-        ? askAgainAt : retryAt.or(() -> askAgainAt);
+    return ControlLoop.earlier(ControlLoop.earlier(retryAt, askAgainAt), calls.nextWake());
   }
 
   /** Whether the signer can take another request now. */
   private boolean maySign() {
     return !(signer.orElse(null) instanceof ExternalSigner)
-        || askAgainAt.isEmpty() && orders.count() < (failedLast ? 1 : ORDERS_AT_ONCE);
+        || askAgainAt.isEmpty() && orders.size() < (failedLast ? 1 : ORDERS_AT_ONCE);
   }
 
   private List<Unit> turn(StoreView snapshot, Instant now) {
     List<Unit> units = new ArrayList<>();
-    orders.take().forEach(answer -> settle(answer, snapshot, now).ifPresent(units::add));
+    calls.deliver(now);
+    finished.forEach(order -> settle(order, snapshot, now).ifPresent(units::add));
+    finished.clear();
     Iterator<String> next = due.iterator();
     while (next.hasNext() && units.size() < SIGNATURES_PER_TURN && maySign()) {
       String nodeId = next.next();
       next.remove();
-      if (!inFlight.contains(nodeId) && !orders.isOpen(nodeId)) {
+      if (!inFlight.contains(nodeId) && !orders.containsKey(nodeId)) {
         snapshot.get(Table.NODE, nodeId).filter(CertificateRecord::isDue)
             .flatMap(node -> sign(node, now)).ifPresent(units::add);
       }
@@ -210,13 +222,17 @@ public final class SigningLoop implements ControlLoop {
     }
     return switch (signer.get()) {
       case LocalSigner local -> Optional.of(answered(node, local.answer(node, now)));
-      case ExternalSigner external -> ask(external, node);
+      case ExternalSigner external -> ask(external, node, now);
     };
   }
 
-  private Optional<Unit> ask(ExternalSigner external, Node node) {
+  private Optional<Unit> ask(ExternalSigner external, Node node, Instant now) {
     try {
-      orders.ask(external, node, wake);
+      NodeOrder order = external.order(node);
+      AsyncCall<byte[]> call = calls.create(ORDER, () -> orders.remove(node.getId()));
+      orders.put(node.getId(), call);
+      call.start(now, () -> authorities.sign(external.urls(), order, external.trusted()),
+          (result, _) -> finished.add(new FinishedOrder(node.getId(), node.getCertificate(), external, order, result)));
       return Optional.empty();
     } catch (IdentityException unreadable) {
       return Optional.of(answered(node, CertificateRecord.failed(node.getCertificate(), unreadable)));
@@ -230,9 +246,8 @@ public final class SigningLoop implements ControlLoop {
   }
 
   /** The node may no longer need the certificate, or may need one from another signer. */
-  private Optional<Unit> settle(PendingOrders.Answer answer, StoreView snapshot, Instant now) {
-    PendingOrders.Order order = answer.order();
-    Optional<ExternalAuthorityException> refusal = answer.refusal();
+  private Optional<Unit> settle(FinishedOrder order, StoreView snapshot, Instant now) {
+    Optional<ExternalAuthorityException> refusal = order.result().fold(_ -> Optional.empty(), cause -> Optional.of(reason(cause)));
     failedLast = refusal.filter(ExternalAuthorityException::isWorthAnotherTry).isPresent();
     Optional<Node> node = snapshot.get(Table.NODE, order.nodeId()).filter(CertificateRecord::isDue)
         .filter(current -> !inFlight.contains(current.getId()));
@@ -247,9 +262,14 @@ public final class SigningLoop implements ControlLoop {
       due.add(order.nodeId());
       return Optional.empty();
     }
-    return Optional.of(answered(node.get(), refusal
-        .map(refused -> CertificateRecord.failed(order.asked(), refused))
-        .orElseGet(() -> order.signer().answer(order.asked(), order.order(), answer.reply(), now))));
+    return Optional.of(answered(node.get(), order.result().fold(
+        reply -> order.signer().answer(order.asked(), order.order(), reply, now),
+        cause -> CertificateRecord.failed(order.asked(), reason(cause)))));
+  }
+
+  private static ExternalAuthorityException reason(Throwable failure) {
+    return failure instanceof ExternalAuthorityException known ? known
+        : ExternalAuthorityException.passing("unable to perform certificate signing request: " + failure);
   }
 
   /** Concurrent orders fail for the same reason, which is logged only once. */
@@ -266,78 +286,6 @@ public final class SigningLoop implements ControlLoop {
     } catch (IdentityException unusable) {
       log.error("no certificates can be signed: the cluster's root cannot be used: {}", unusable.getMessage());
       return Optional.empty();
-    }
-  }
-
-  /**
-   * Orders that external authorities have not answered yet. One thread places orders and takes the answers, which may arrive on
-   * any thread. There are never more waiting answers than orders.
-   */
-  private static final class PendingOrders {
-
-    private final ExternalAuthorities authorities;
-    private final Map<String, Order> open = new HashMap<>();
-    private final Queue<Answer> answers = new ConcurrentLinkedQueue<>();
-
-    PendingOrders(ExternalAuthorities authorities) {
-      this.authorities = authorities;
-    }
-
-    /**
-     * An ordered certificate.
-     *
-     * @param asked the node's record at that time
-     */
-    record Order(String nodeId, Certificate asked, ExternalSigner signer, NodeOrder order) {}
-
-    /** The result of an order: a certificate, or the reason why there is none. */
-    record Answer(Order order, byte[] reply, Optional<ExternalAuthorityException> refusal) {}
-
-    /**
-     * Orders a node's certificate.
-     *
-     * @param wake run when the answer has arrived
-     * @throws io.swarmd.identity.IdentityException when the node's request is invalid
-     */
-    void ask(ExternalSigner signer, Node node, Runnable wake) {
-      Order order = new Order(node.getId(), node.getCertificate(), signer, signer.order(node));
-      open.put(node.getId(), order);
-      authorities.sign(signer.urls(), order.order(), signer.trusted()).whenComplete((reply, failure) -> {
-        answers.add(failure == null ? new Answer(order, reply, Optional.empty())
-            : new Answer(order, new byte[0], Optional.of(reason(failure))));
-        wake.run();
-      });
-    }
-
-    private static ExternalAuthorityException reason(Throwable failure) {
-      return switch (failure) {
-        case ExternalAuthorityException refused -> refused;
-        case CompletionException wrapped when wrapped.getCause() != null -> reason(wrapped.getCause());
-        default -> ExternalAuthorityException.passing("unable to perform certificate signing request: " + failure);
-      };
-    }
-
-    boolean isOpen(String nodeId) {
-      return open.containsKey(nodeId);
-    }
-
-    int count() {
-      return open.size();
-    }
-
-    /** The answers since the last call, except those that are no longer needed. */
-    List<Answer> take() {
-      List<Answer> taken = new ArrayList<>();
-      for (Answer next = answers.poll(); next != null; next = answers.poll()) {
-        if (open.remove(next.order().nodeId(), next.order())) {
-          taken.add(next);
-        }
-      }
-      return taken;
-    }
-
-    void forgetAll() {
-      open.clear();
     }
   }
 }

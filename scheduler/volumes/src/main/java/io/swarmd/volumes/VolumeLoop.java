@@ -21,18 +21,15 @@ import io.swarmd.store.Outcome;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.control.CallPolicy;
 import io.swarmd.store.control.Reconciler;
-import io.swarmd.volumes.VolumeProgress.Running;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -47,14 +44,12 @@ public final class VolumeLoop extends Reconciler<String> {
 
   /** How long an unused volume stays for the task that replaces its last user. */
   static final Duration KEPT = Duration.ofSeconds(1);
-
-  private record Answer(String volumeId, Running to, Optional<DriverAnswer> answer, Throwable failure) {}
+  /** Longer than the timeout of CSI calls on nodes. */
+  private static final CallPolicy CSI_CALL = CallPolicy.withTimeout(Duration.ofMinutes(3));
 
   private final DriverControllers controllers;
-  private final Queue<Answer> answers = new ConcurrentLinkedQueue<>();
   private final Map<String, VolumeProgress> volumes = new HashMap<>();
   private final DriverLoad drivers = new DriverLoad();
-  private Runnable wake = () -> { };
   /** Whether the loop was started before, in the same term. */
   private boolean hasLed;
 
@@ -75,11 +70,6 @@ public final class VolumeLoop extends Reconciler<String> {
   @Override
   public boolean isWokenBy(Change<?> change, StoreView after) {
     return !(change.object() instanceof Task task) || task.getVolumesCount() > 0;
-  }
-
-  @Override
-  public void wakeBy(Runnable waker) {
-    wake = waker;
   }
 
   @Override
@@ -118,7 +108,7 @@ public final class VolumeLoop extends Reconciler<String> {
   }
 
   private VolumeProgress progress(String volumeId) {
-    return volumes.computeIfAbsent(volumeId, first -> new VolumeProgress());
+    return volumes.computeIfAbsent(volumeId, first -> new VolumeProgress(newCall(volumeId, CSI_CALL)));
   }
 
   /** A node may add a plugin that volumes wait for, or may have unmounted its volumes permanently. */
@@ -150,35 +140,19 @@ public final class VolumeLoop extends Reconciler<String> {
     return DriverName.plain(volume.getSpec().getDriver().getName());
   }
 
-  @Override
-  protected void woken(StoreView view, Instant now) {
-    for (Answer next = answers.poll(); next != null; next = answers.poll()) {
-      VolumeProgress volume = progress(next.volumeId());
-      if (volume.isRunning(next.to())) {
-        end(volume);
-        take(next, volume, now);
-        enqueue(next.volumeId());
-      }
-    }
-  }
-
-  private void end(VolumeProgress volume) {
-    drivers.release(volume.running().orElseThrow().driver()).ifPresent(this::enqueue);
-    volume.end();
-  }
-
-  private void take(Answer answer, VolumeProgress volume, Instant now) {
-    Running to = answer.to();
+  /**
+   * Records a response, or returns the plugin's error in it.
+   *
+   * @param call empty for a query of the plugin's capabilities
+   */
+  private Optional<Throwable> accept(DriverAnswer response, VolumeStep step, Optional<StepCall> call, String driver,
+      VolumeProgress progress) {
     try {
-      if (answer.failure() != null) {
-        volume.failed(to.step(), to.driver(), answer.failure(), now);
-      } else if (to.call().isPresent()) {
-        volume.succeeded(to.step(), to.call().get().result().apply(answer.answer().orElseThrow()));
-      } else {
-        drivers.learned(to.driver(), capabilities(answer.answer().orElseThrow()));
-      }
-    } catch (RuntimeException refusal) {
-      volume.failed(to.step(), to.driver(), refusal, now);
+      call.ifPresentOrElse(sent -> progress.succeeded(step, sent.result().apply(response)),
+          () -> drivers.learned(driver, capabilities(response)));
+      return Optional.empty();
+    } catch (RuntimeException error) {
+      return Optional.of(error);
     }
   }
 
@@ -198,19 +172,14 @@ public final class VolumeLoop extends Reconciler<String> {
     Optional<Volume> volume = view.get(Table.VOLUME, volumeId);
     if (volume.isPresent()) {
       advance(volume.get(), progress(volumeId), view, now);
-    } else if (progress(volumeId).running().isEmpty()) {
+    } else if (!progress(volumeId).call().isRunning()) {
       volumes.remove(volumeId);
     }
   }
 
   private void advance(Volume volume, VolumeProgress progress, StoreView view, Instant now) {
-    progress.running().filter(running -> !running.limit().isAfter(now)).ifPresent(late -> {
-      end(progress);
-      progress.failed(late.step(), late.driver(), VolumeProgress.unanswered(), now);
-    });
-    if (progress.running().isPresent()) {
+    if (progress.call().isRunning()) {
       // The states stay as they are, so that a new leader would know of the call.
-      enqueueAt(volume.getId(), progress.running().get().limit());
       return;
     }
     Optional<Unit> upkeep = upkeep(volume, progress, view, now);
@@ -296,18 +265,14 @@ public final class VolumeLoop extends Reconciler<String> {
     try {
       Optional<StepCall> wanted =
           drivers.capabilities(driver).isEmpty() ? Optional.empty() : Optional.of(StepCall.of(step, volume, view));
-      Running running = Running.of(step, driver, wanted, now);
-      progress.begin(running);
-      enqueueAt(volume.getId(), running.limit());
       DriverCall call = wanted.map(StepCall::call).orElseGet(() -> ControllerCalls.call(volume.getSpec().getDriver().getName(),
           ControllerGrpc.getControllerGetCapabilitiesMethod(), ControllerGetCapabilitiesRequest.getDefaultInstance()));
-      CompletableFuture<DriverAnswer> answer = controllers.call(nodeId, call);
-      answer.whenComplete((result, failure) -> {
-        answers.add(new Answer(volume.getId(), running, Optional.ofNullable(result), failure));
-        wake.run();
+      progress.call().start(now, () -> controllers.call(nodeId, call), (result, at) -> {
+        drivers.release(driver).ifPresent(this::enqueue);
+        result.fold(response -> accept(response, step, wanted, driver, progress), Optional::of)
+            .ifPresent(failure -> progress.failed(step, driver, failure, at));
       });
     } catch (RuntimeException missing) {
-      progress.end();
       drivers.release(driver).ifPresent(this::enqueue);
       fail(step, volume, progress, missing, now);
     }

@@ -1,7 +1,8 @@
 package io.swarmd.volumes;
 
-import io.grpc.Status;
+import io.swarmd.api.v1.DriverAnswer;
 import io.swarmd.csi.DriverFailure;
+import io.swarmd.store.control.AsyncCall;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -13,22 +14,8 @@ import java.util.Set;
 /** Tracks the CSI calls of one volume: the call in flight, the result that is not written yet, and the failed steps. */
 final class VolumeProgress {
 
-  /** Longer than the timeout of CSI calls on nodes. */
-  private static final Duration CALL_LIMIT = Duration.ofMinutes(3);
   /** After this time, no call of a former leader can still reach a plugin. */
   static final Duration OLD_CALLS = Duration.ofSeconds(30);
-
-  /**
-   * A call under way.
-   *
-   * @param call empty while the plugin is asked what it can do at all
-   */
-  record Running(VolumeStep step, String driver, Optional<StepCall> call, Instant limit) {
-
-    static Running of(VolumeStep step, String driver, Optional<StepCall> call, Instant now) {
-      return new Running(step, driver, call, now.plus(CALL_LIMIT));
-    }
-  }
 
   /**
    * A step that failed.
@@ -43,27 +30,17 @@ final class VolumeProgress {
   /** The steps that a former leader may have started. Their opposites must wait until those calls have expired. */
   private Set<VolumeStep> inherited = Set.of();
   private Instant inheritedUntil = Instant.MIN;
-  private Optional<Running> running = Optional.empty();
+  private final AsyncCall<DriverAnswer> call;
   private Optional<StepResult> result = Optional.empty();
   /** Whether the unit in flight writes the result. */
   private boolean isWriting;
 
-  Optional<Running> running() {
-    return running;
+  VolumeProgress(AsyncCall<DriverAnswer> call) {
+    this.call = call;
   }
 
-  /** Whether the call was not abandoned. */
-  boolean isRunning(Running call) {
-    return running.filter(known -> known == call).isPresent();
-  }
-
-  void begin(Running call) {
-    running = Optional.of(call);
-  }
-
-  /** Ends the call in flight, which was answered or abandoned. */
-  void end() {
-    running = Optional.empty();
+  AsyncCall<DriverAnswer> call() {
+    return call;
   }
 
   Optional<StepResult> result() {
@@ -106,11 +83,6 @@ final class VolumeProgress {
       case VolumeStep.Create create -> ofDriver;
       case VolumeStep.Delete delete -> ofDriver;
     };
-  }
-
-  static Throwable unanswered() {
-    return Status.DEADLINE_EXCEEDED.withDescription("no answer within " + CALL_LIMIT.toMinutes() + " minutes")
-        .asRuntimeException();
   }
 
   int failures(VolumeStep step) {

@@ -376,7 +376,7 @@ class VolumeLoopTest {
     cluster.put(Table.VOLUME, volume("data")).settle();
     assertThat(VolumeStates.isCreated(stored("data"))).isTrue();
     cluster.pass(Duration.ofMinutes(3)).settle();
-    assertThat(stored("slow-0").getMessage()).isEqualTo("CSI plugin slow: no answer within 3 minutes");
+    assertThat(stored("slow-0").getMessage()).isEqualTo("CSI plugin slow: no response within 180 s");
     drivers.hang("");
     while (!drivers.held.isEmpty()) {
       drivers.answerNext();

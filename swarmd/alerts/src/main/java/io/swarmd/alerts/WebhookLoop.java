@@ -24,8 +24,11 @@ import io.swarmd.store.Interest;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.control.AsyncCall;
+import io.swarmd.store.control.CallPolicy;
 import io.swarmd.store.control.Reconciler;
 import io.swarmd.store.group.ManagerGroup;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,10 +36,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,8 +59,8 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
   private static final Duration GATHER = Duration.ofSeconds(2);
   /** No change shows that a manager is silent or a certificate overdue. */
   private static final Duration SWARM_PERIOD = Duration.ofSeconds(20);
-  private static final Duration FIRST_RETRY = Duration.ofSeconds(5);
-  private static final Duration LAST_RETRY = Duration.ofMinutes(5);
+  private static final CallPolicy DELIVERY =
+      CallPolicy.withTimeout(Duration.ofMinutes(1)).retryAfter(Duration.ofSeconds(5), Duration.ofMinutes(5));
   /** Limits of the stored state. Further beginnings and ends wait for room. */
   private static final int MOST_OPEN = 300;
   private static final int MOST_PENDING = 100;
@@ -79,16 +81,13 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
   private final WebhookSender sender;
   private final ManagerGroup managers;
   private final List<ManagerFeature> features;
-  private final Queue<Answer> answers = new ConcurrentLinkedQueue<>();
   /** By the id of the problem. */
   private final Map<String, Seen> seen = new TreeMap<>();
   private final Map<Key, Set<String>> found = new HashMap<>();
-  private Runnable wake = () -> { };
-  private boolean sending;
+  private final AsyncCall<Void> delivery = newCall(MESSAGES, DELIVERY);
   /** The last answer, until it is stored. */
   private Optional<Answer> answer = Optional.empty();
   private Instant nextSend = Instant.MIN;
-  private Duration retry = FIRST_RETRY;
 
   public WebhookLoop(WebhookSender sender, ManagerGroup managers, List<ManagerFeature> features) {
     this.sender = sender;
@@ -117,16 +116,11 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
   }
 
   @Override
-  public void wakeBy(Runnable waker) {
-    wake = waker;
-  }
-
-  @Override
   protected void restart(StoreView view, Instant now) {
     seen.clear();
     found.clear();
     nextSend = Instant.MIN;
-    retry = FIRST_RETRY;
+    delivery.resetBackoff();
     if (isOn(view)) {
       // A new leader needs a while to see again what the last one saw.
       Webhook.state(view.get(Table.SECRET, Webhook.STATE)).getOpenList()
@@ -137,7 +131,6 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
       enqueue(SWARM);
       enqueue(MESSAGES);
     }
-    woken(view, now);
   }
 
   @Override
@@ -159,21 +152,6 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
       }
       case Secret secret when secret.getId().equals(Webhook.SETTINGS) -> restart(after, now);
       default -> enqueue(MESSAGES);
-    }
-  }
-
-  @Override
-  protected void woken(StoreView view, Instant now) {
-    for (Answer next = answers.poll(); next != null; next = answers.poll()) {
-      sending = false;
-      // It does not count for another receiver.
-      if (next.to().equals(Webhook.settings(view.get(Table.SECRET, Webhook.SETTINGS)))) {
-        answer = Optional.of(next);
-        nextSend = now.plus(next.error().isEmpty() ? GATHER : retry);
-        retry = next.error().isEmpty() ? FIRST_RETRY
-            : retry.multipliedBy(2).compareTo(LAST_RETRY) < 0 ? retry.multipliedBy(2) : LAST_RETRY;
-      }
-      enqueue(MESSAGES);
     }
   }
 
@@ -231,6 +209,11 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
   }
 
   private void messages(StoreView view, Instant now) {
+    WebhookSettings settings = Webhook.settings(view.get(Table.SECRET, Webhook.SETTINGS));
+    if (answer.isPresent() && !answer.get().to().equals(settings)) {
+      answer = Optional.empty();
+      delivery.resetBackoff();
+    }
     Optional<Secret> stored = view.get(Table.SECRET, Webhook.STATE);
     WebhookState before = Webhook.state(stored);
     WebhookState after = withNotices(withAnswer(before, now), now);
@@ -241,11 +224,11 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
       return;
     }
     answer = Optional.empty();
-    if (before.getPendingCount() > 0 && !sending) {
+    if (before.getPendingCount() > 0 && delivery.isReady()) {
       if (now.isBefore(nextSend)) {
         enqueueAt(MESSAGES, nextSend);
       } else {
-        send(Webhook.settings(view.get(Table.SECRET, Webhook.SETTINGS)), before);
+        send(settings, before, now);
       }
     }
   }
@@ -285,14 +268,24 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
     return state.clearOpen().addAllOpen(open.values()).build();
   }
 
-  private void send(WebhookSettings to, WebhookState state) {
+  private void send(WebhookSettings to, WebhookState state, Instant now) {
     List<Notice> notices = Webhook.nextMessage(to, state.getPendingList());
-    sending = true;
-    sender.send(to, Webhook.text(to, notices), notices).whenComplete((error, failure) -> {
-      Optional<String> why = failure == null ? error : Optional.of(failure.getClass().getSimpleName());
-      why.filter(text -> !text.equals(state.getError())).ifPresent(text -> log.warn("the webhook takes no message: {}", text));
-      answers.add(new Answer(to, notices.getLast().getNumber(), why));
-      wake.run();
+    String message = Webhook.text(to, notices);
+    delivery.start(now, () -> sender.send(to, message, notices).thenCompose(WebhookLoop::failOnError), (result, at) -> {
+      Optional<String> error = result.fold(_ -> Optional.empty(), failure -> Optional.of(reason(failure)));
+      error.filter(text -> !text.equals(state.getError())).ifPresent(text -> log.warn("the webhook takes no message: {}", text));
+      answer = Optional.of(new Answer(to, notices.getLast().getNumber(), error));
+      nextSend = at.plus(GATHER);
     });
+  }
+
+  private static CompletableFuture<Void> failOnError(Optional<String> error) {
+    return error.isEmpty() ? CompletableFuture.completedFuture(null)
+        : CompletableFuture.failedFuture(new IOException(error.get()));
+  }
+
+  /** The message of any other exception may contain the URL, which is a secret. */
+  private static String reason(Throwable failure) {
+    return failure instanceof IOException ? failure.getMessage() : failure.getClass().getSimpleName();
   }
 }

@@ -36,6 +36,7 @@ public abstract class Reconciler<K> implements ControlLoop {
 
   private final Logger log = LoggerFactory.getLogger(getClass());
   private final ObjectFailures failures = new ObjectFailures();
+  private final AsyncCalls calls = new AsyncCalls();
   private WorkQueue<K> work = new WorkQueue<>();
 
   /** Calls {@link #enqueue} or {@link #enqueueAt} for each key that the change touches. */
@@ -57,11 +58,15 @@ public abstract class Reconciler<K> implements ControlLoop {
     failures.attempt(change.id(), now, () -> changed(change, after, now));
   }
 
-  /**
-   * Called when a timer is due, and after somebody has run the waker of {@link #wakeBy}. A loop that waits for more than changes
-   * takes the results here, and calls {@link #enqueue} for their keys.
-   */
-  protected void woken(StoreView view, Instant now) {}
+  /** Creates a call that enqueues the key when an attempt ends, and when its retry delay is over. */
+  protected final <T> AsyncCall<T> newCall(K key, CallPolicy policy) {
+    return calls.create(policy, () -> enqueue(key));
+  }
+
+  @Override
+  public final void wakeBy(Runnable waker) {
+    calls.wakeBy(waker);
+  }
 
   /** Called when the outcome of one of the key's units is known. */
   protected void settled(K key, Outcome outcome, Instant now) {}
@@ -84,8 +89,9 @@ public abstract class Reconciler<K> implements ControlLoop {
   @Override
   public final List<Unit> start(StoreView snapshot, Instant now) {
     work = new WorkQueue<>();
+    calls.restartTimers(now);
     restart(snapshot, now);
-    return turn(snapshot, now);
+    return onTimer(snapshot, now);
   }
 
   @Override
@@ -96,7 +102,7 @@ public abstract class Reconciler<K> implements ControlLoop {
 
   @Override
   public final List<Unit> onTimer(StoreView snapshot, Instant now) {
-    woken(snapshot, now);
+    calls.deliver(now);
     return turn(snapshot, now);
   }
 
@@ -119,6 +125,6 @@ public abstract class Reconciler<K> implements ControlLoop {
 
   @Override
   public final Optional<Instant> nextWake() {
-    return work.nextTimer();
+    return ControlLoop.earlier(work.nextTimer(), calls.nextWake());
   }
 }

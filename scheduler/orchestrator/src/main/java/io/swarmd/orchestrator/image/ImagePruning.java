@@ -14,6 +14,8 @@ import io.swarmd.store.Outcome;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.control.AsyncCall;
+import io.swarmd.store.control.CallPolicy;
 import io.swarmd.store.control.Reconciler;
 import io.swarmd.store.image.UnneededImages;
 import java.time.Duration;
@@ -25,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -44,21 +45,19 @@ public final class ImagePruning extends Reconciler<String> {
   private static final String KEY = PruneRecord.ID;
   /** Between rounds while a disk stays full. */
   private static final Duration PAUSE = Duration.ofMinutes(10);
+  private static final CallPolicy NODE_CALL = CallPolicy.withTimeout(PAUSE);
 
-  /** @param before the record when the nodes were asked */
-  private record Lists(Optional<Resource> before, CompletableFuture<List<NodeImages>> answer) {}
-
-  private record Removal(List<PrunedImage> asked, CompletableFuture<NodeImages> answer) {}
+  private record Removal(List<PrunedImage> asked, NodeImages removed) {}
 
   private final ImagesOnNodes nodes;
   /** By id, how full the nodes are that may be cleared. */
   private final Map<String, String> full = new HashMap<>();
   private final List<Removal> removals = new ArrayList<>();
-  private Optional<Lists> lists = Optional.empty();
+  private final AsyncCall<List<NodeImages>> listing = newCall(KEY, NODE_CALL);
+  private Optional<Resource> recordBeforeListing = Optional.empty();
   /** What is being stored as about to go. */
   private List<PrunedImage> claimed = List.of();
   private Instant nextRound = Instant.MIN;
-  private Runnable wake = () -> { };
 
   public ImagePruning(ImagesOnNodes nodes) {
     this.nodes = nodes;
@@ -77,11 +76,6 @@ public final class ImagePruning extends Reconciler<String> {
   @Override
   public boolean isWokenBy(Change<?> change, StoreView after) {
     return change.table() == Table.CLUSTER || change.wasOrIs(Node.class, node -> use(node).isPresent());
-  }
-
-  @Override
-  public void wakeBy(Runnable waker) {
-    wake = waker;
   }
 
   /** How full the node's disk is, if it is to be cleared. */
@@ -112,43 +106,37 @@ public final class ImagePruning extends Reconciler<String> {
   }
 
   @Override
-  protected void woken(StoreView view, Instant now) {
-    enqueue(KEY);
-  }
-
-  @Override
   protected void reconcile(String key, StoreView view, Instant now) {
     Optional<Resource> stored = view.get(Table.RESOURCE, PruneRecord.ID);
     List<PrunedImage> recorded = PruneRecord.read(stored);
-    List<Removal> ended = removals.stream().filter(removal -> removal.answer.isDone()).toList();
-    List<PrunedImage> confirmed = confirmed(recorded, ended);
+    List<PrunedImage> confirmed = confirmed(recorded, removals);
     if (!confirmed.equals(recorded)) {
       store(confirmed, stored, view, now);
       return;
     }
-    removals.removeAll(ended);
+    removals.clear();
     if (full.isEmpty()
         || !view.all(Table.CLUSTER).stream().allMatch(cluster -> PruneRecord.isAllowedBy(cluster.getSpec().getAnnotations()))) {
-      lists = Optional.empty();
+      listing.cancel();
       nextRound = now;
-    } else if (lists.isPresent()) {
-      lists.filter(asked -> asked.answer.isDone()).ifPresent(answered -> choose(answered, stored, view, now));
+    } else if (listing.result().isPresent()) {
+      choose(listing.result().get().fold(images -> images, _ -> List.of()), stored, view, now);
     } else if (now.isBefore(nextRound)) {
       enqueueAt(KEY, nextRound);
-    } else {
+    } else if (listing.isReady()) {
       nextRound = now.plus(PAUSE);
-      lists = Optional.of(new Lists(stored, nodes.list().get().exceptionally(_ -> List.of())));
-      lists.get().answer.thenRun(wake);
+      recordBeforeListing = stored;
+      listing.start(now, nodes.list());
     }
   }
 
-  private void choose(Lists answered, Optional<Resource> stored, StoreView view, Instant now) {
-    lists = Optional.empty();
+  private void choose(List<NodeImages> images, Optional<Resource> stored, StoreView view, Instant now) {
+    listing.cancel();
     List<PrunedImage> recorded = PruneRecord.read(stored);
-    if (!stored.equals(answered.before)) {
+    if (!stored.equals(recordBeforeListing)) {
       nextRound = now;
     } else {
-      claimed = PruneChoice.of(answered.answer.join(), full.keySet(), UnneededImages.ofAllVersions(view), recorded, now);
+      claimed = PruneChoice.of(images, full.keySet(), UnneededImages.ofAllVersions(view), recorded, now);
     }
     if (claimed.isEmpty()) {
       enqueueAt(KEY, nextRound);
@@ -165,7 +153,7 @@ public final class ImagePruning extends Reconciler<String> {
   private static List<PrunedImage> confirmed(List<PrunedImage> recorded, List<Removal> ended) {
     List<PrunedImage> after = new ArrayList<>(recorded);
     for (Removal removal : ended) {
-      NodeImages gone = removal.answer.join();
+      NodeImages gone = removal.removed;
       for (PrunedImage asked : removal.asked) {
         if (gone.getImagesList().stream().anyMatch(image -> image.getId().equals(asked.getImage().getId()))) {
           Collections.replaceAll(after, asked, asked.toBuilder().setConfirmed(true).build());
@@ -181,7 +169,7 @@ public final class ImagePruning extends Reconciler<String> {
   protected void settled(String key, Outcome outcome, Instant now) {
     if (outcome instanceof Outcome.Committed) {
       claimed.stream().collect(Collectors.groupingBy(PrunedImage::getNodeId, TreeMap::new, Collectors.toList())).values()
-          .forEach(this::remove);
+          .forEach(images -> remove(images, now));
       enqueue(KEY);
     } else if (!claimed.isEmpty()) {
       nextRound = now;
@@ -189,20 +177,18 @@ public final class ImagePruning extends Reconciler<String> {
     claimed = List.of();
   }
 
-  private void remove(List<PrunedImage> ofOneNode) {
+  private void remove(List<PrunedImage> ofOneNode, Instant now) {
     String node = ofOneNode.getFirst().getNodeName();
-    CompletableFuture<NodeImages> answer = nodes.remove().apply(NodeImages.newBuilder().setNodeName(node)
-            .setNodeId(ofOneNode.getFirst().getNodeId()).addAllImages(ofOneNode.stream().map(PrunedImage::getImage).toList())
-            .build())
-        .exceptionally(failure -> NodeImages.newBuilder().setError(failure.toString()).build());
-    removals.add(new Removal(ofOneNode, answer));
-    answer.thenAccept(gone -> {
+    NodeImages request = NodeImages.newBuilder().setNodeName(node).setNodeId(ofOneNode.getFirst().getNodeId())
+        .addAllImages(ofOneNode.stream().map(PrunedImage::getImage).toList()).build();
+    this.<NodeImages>newCall(KEY, NODE_CALL).start(now, () -> nodes.remove().apply(request), (result, _) -> {
+      NodeImages gone = result.fold(images -> images, failure -> NodeImages.newBuilder().setError(failure.toString()).build());
+      removals.add(new Removal(ofOneNode, gone));
       if (!gone.getError().isEmpty()) {
         log.warn("the removal of old images from node {} is not confirmed: {}", node, gone.getError());
       } else if (gone.getImagesCount() > 0) {
         log.info("removed {} old images from node {}, whose disk is nearly full", gone.getImagesCount(), node);
       }
-      wake.run();
     });
   }
 }

@@ -27,6 +27,9 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.control.AsyncCall;
+import io.swarmd.store.control.CallPolicy;
+import io.swarmd.store.control.CallResult;
 import io.swarmd.store.control.Reconciler;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,8 +38,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Runs the commands of ofelia's labels, each in one task of its service
@@ -60,13 +61,11 @@ public final class ExecJobs extends Reconciler<String> {
   private record Ended(Run run, CommandEnd end) {}
 
   private final TaskCommands commands;
-  private final Queue<Ended> answers = new ConcurrentLinkedQueue<>();
   /** By service: runs whose planned time is being written, running ones, and results that may not be stored yet. */
   private final Map<String, List<Run>> claimed = new HashMap<>();
   private final Map<String, List<Run>> running = new HashMap<>();
   private final Map<String, List<Ended>> ended = new HashMap<>();
   private final ThirdPartyController ofelia = new ThirdPartyController(ExecJob::runsHelper, ExecJobs::hasJobs);
-  private Runnable wake = () -> { };
 
   public ExecJobs(TaskCommands commands) {
     this.commands = commands;
@@ -88,11 +87,6 @@ public final class ExecJobs extends Reconciler<String> {
     return ofelia.isChangedBy(change);
   }
 
-  @Override
-  public void wakeBy(Runnable waker) {
-    wake = waker;
-  }
-
   /** Commands that were sent keep running when the clock is set, so they are kept. */
   @Override
   protected void restart(StoreView view, Instant now) {
@@ -101,7 +95,6 @@ public final class ExecJobs extends Reconciler<String> {
     super.restart(view, now);
     view.find(Index.RESOURCE_BY_KIND, Index.kindKey(ExecRuns.EXTENSION.getAnnotations().getName()))
         .forEach(stored -> ExecRuns.serviceId(stored).ifPresent(this::enqueue));
-    woken(view, now);
   }
 
   @Override
@@ -114,17 +107,6 @@ public final class ExecJobs extends Reconciler<String> {
 
   private static boolean hasJobs(Service service) {
     return ExecJob.isEnabled(service.getSpec());
-  }
-
-  @Override
-  protected void woken(StoreView view, Instant now) {
-    for (Ended next = answers.poll(); next != null; next = answers.poll()) {
-      Run run = next.run();
-      running.get(run.serviceId()).remove(run);
-      running.remove(run.serviceId(), List.of());
-      ended.computeIfAbsent(run.serviceId(), id -> new ArrayList<>()).add(next);
-      enqueue(run.serviceId());
-    }
   }
 
   @Override
@@ -215,18 +197,24 @@ public final class ExecJobs extends Reconciler<String> {
     List<Run> runs = claimed.remove(serviceId);
     if (outcome instanceof Outcome.Committed) {
       if (runs != null) {
-        runs.forEach(this::send);
+        runs.forEach(run -> send(run, now));
       }
       // Forgets the ends that are stored now.
       enqueue(serviceId);
     }
   }
 
-  private void send(Run run) {
+  private void send(Run run, Instant now) {
     running.computeIfAbsent(run.serviceId(), id -> new ArrayList<>()).add(run);
-    commands.run(run.taskId(), run.job(), run.command()).whenComplete((end, failure) -> {
-      answers.add(new Ended(run, failure == null ? end : error(failure.toString())));
-      wake.run();
+    AsyncCall<CommandEnd> call = newCall(run.serviceId(), CallPolicy.NO_TIMEOUT);
+    call.start(now, () -> commands.run(run.taskId(), run.job(), run.command()), (result, _) -> {
+      running.get(run.serviceId()).remove(run);
+      running.remove(run.serviceId(), List.of());
+      ended.computeIfAbsent(run.serviceId(), id -> new ArrayList<>()).add(new Ended(run, switch (result) {
+        case CallResult.Succeeded(CommandEnd end) -> end;
+        case CallResult.Failed(Throwable cause) -> error(cause.toString());
+        case CallResult.Unknown(Throwable cause) -> error("not known: " + cause.getMessage());
+      }));
     });
   }
 }

@@ -7,7 +7,6 @@ import io.swarmd.api.v1.BackupPlace;
 import io.swarmd.api.v1.KeptBackups;
 import io.swarmd.api.v1.SwarmBackupState;
 import io.swarmd.backups.target.Targets;
-import io.swarmd.loop.FailureCause;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
@@ -20,6 +19,8 @@ import io.swarmd.store.Outcome;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.control.AsyncCall;
+import io.swarmd.store.control.CallPolicy;
 import io.swarmd.store.control.Reconciler;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.group.ManagerGroup.Member;
@@ -50,10 +51,11 @@ public final class SwarmBackups extends Reconciler<String> {
   private static final Duration FIRST_AFTER = Duration.ofMinutes(10);
   /** Raft's members change without a change in the store. */
   private static final Duration LOOK = Duration.ofHours(1);
+  private static final CallPolicy BACKUP = CallPolicy.withTimeout(Duration.ofMinutes(30));
   private static final int LONGEST_ERROR = 400;
 
   /** @param requests how many there were when it began */
-  private record Run(long requests, Instant began, CompletableFuture<KeptBackups> answer) {}
+  private record Run(long requests, Instant began, AsyncCall<KeptBackups> call) {}
 
   private final ManagerGroup managers;
   private final BackupKeepers keepers;
@@ -61,7 +63,6 @@ public final class SwarmBackups extends Reconciler<String> {
   /** By place, until the result is stored. */
   private final Map<String, Run> runs = new HashMap<>();
   private Instant first = Instant.MAX;
-  private Runnable wake = () -> { };
 
   public SwarmBackups(ManagerGroup managers, BackupKeepers keepers, SecureRandom secrets) {
     this.managers = managers;
@@ -86,11 +87,6 @@ public final class SwarmBackups extends Reconciler<String> {
   }
 
   @Override
-  public void wakeBy(Runnable waker) {
-    wake = waker;
-  }
-
-  @Override
   protected void restart(StoreView view, Instant now) {
     first = now.plus(FIRST_AFTER);
     enqueue(KEY);
@@ -101,11 +97,6 @@ public final class SwarmBackups extends Reconciler<String> {
     if (isWokenBy(change, after)) {
       enqueue(KEY);
     }
-  }
-
-  @Override
-  protected void woken(StoreView view, Instant now) {
-    enqueue(KEY);
   }
 
   @Override
@@ -124,7 +115,7 @@ public final class SwarmBackups extends Reconciler<String> {
       return;
     }
     Map<String, Run> ended = new HashMap<>(runs);
-    ended.values().removeIf(run -> !run.answer.isDone());
+    ended.values().removeIf(run -> run.call.isRunning());
     SwarmBackupState after = before.toBuilder().clearPlaces().addAllPlaces(places(before, view, now).stream()
         .map(place -> ended.containsKey(id(place)) ? withResult(place, ended.get(id(place))) : place).toList()).build();
     if (!after.equals(before)) {
@@ -164,31 +155,35 @@ public final class SwarmBackups extends Reconciler<String> {
 
   private static BackupPlace withResult(BackupPlace place, Run run) {
     BackupPlace.Builder tried = place.toBuilder().setRequests(run.requests).setTriedAt(WireTime.timestamp(run.began));
-    return run.answer.handle((kept, failure) -> failure != null ? tried.setError(reason(failure))
-        : tried.clearError().clearBackups().addAllBackups(kept.getBackupsList())
-            .setDueAt(WireTime.timestamp(run.began.plus(SwarmBackupRecord.PERIOD)))).join().build();
+    return run.call.result().orElseThrow().fold(
+        kept -> tried.clearError().clearBackups().addAllBackups(kept.getBackupsList())
+            .setDueAt(WireTime.timestamp(run.began.plus(SwarmBackupRecord.PERIOD))),
+        failure -> tried.setError(reason(failure))).build();
   }
 
-  private static String reason(Throwable failure) {
-    Throwable cause = FailureCause.of(failure);
+  private static String reason(Throwable cause) {
     String text = VisibleText.value(Objects.requireNonNullElse(cause.getMessage(), cause.toString()))
         .replaceFirst("^target \\S+: ", ""); // the place is named beside it
     return text.substring(0, Math.min(text.length(), LONGEST_ERROR));
   }
 
   private void begin(BackupPlace place, long requests, Instant now) {
+    AsyncCall<KeptBackups> call = newCall(KEY, BACKUP);
+    runs.put(id(place), new Run(requests, now, call));
+    call.start(now, () -> backUp(place), (result, _) -> {
+      String error = result.fold(_ -> "", SwarmBackups::reason);
+      if (!error.isEmpty() && place.getError().isEmpty()) {
+        log.warn("the backup of the swarm to {} failed: {}", SwarmBackupRecord.describe(place), error);
+      }
+    });
+  }
+
+  private CompletableFuture<KeptBackups> backUp(BackupPlace place) {
     // The leader sends to targets: it is known to run, and to have the latest state.
-    CompletableFuture<KeptBackups> answer = managers.members().stream()
+    return managers.members().stream()
         .filter(member -> place.getNodeId().isEmpty() ? member.raftId() == managers.ownRaftId()
             : member.nodeId().equals(place.getNodeId()))
         .findFirst().map(member -> keepers.keep(member, place.getNodeId().isEmpty() ? place.getName() : ""))
         .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException("it is no manager any more")));
-    runs.put(id(place), new Run(requests, now, answer));
-    answer.whenComplete((_, failure) -> {
-      if (failure != null && place.getError().isEmpty()) {
-        log.warn("the backup of the swarm to {} failed: {}", SwarmBackupRecord.describe(place), reason(failure));
-      }
-      wake.run();
-    });
   }
 }

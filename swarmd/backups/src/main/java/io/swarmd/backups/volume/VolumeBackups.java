@@ -27,6 +27,9 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.control.AsyncCall;
+import io.swarmd.store.control.CallPolicy;
+import io.swarmd.store.control.CallResult;
 import io.swarmd.store.control.Reconciler;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,9 +38,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +55,7 @@ public final class VolumeBackups extends Reconciler<String> {
   /** Tasks are looked at only during a run, so that their changes never wake this loop. */
   private static final Duration LOOK = Duration.ofMillis(250);
   private static final Duration RETRY = Duration.ofSeconds(2);
+  private static final CallPolicy NODE_CALL = CallPolicy.withTimeout(Duration.ofMinutes(1)).retryAfter(RETRY, RETRY);
   private static final Duration LONGEST_WAIT = Duration.ofHours(6);
   private static final Duration LONGEST_STOP = Duration.ofMinutes(15);
   private static final Duration LONGEST_SILENCE = Duration.ofMinutes(2);
@@ -62,26 +63,13 @@ public final class VolumeBackups extends Reconciler<String> {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final int LONGEST_ERROR = 500;
 
-  /** A request for one step, with its answer once there is one. */
-  private static final class Asking {
-
-    final VolumeRun run;
-    Optional<CompletableFuture<VolumeStepAnswer>> call = Optional.empty();
-    Optional<Instant> silentSince = Optional.empty();
-    Instant notBefore = Instant.MIN;
-
-    Asking(VolumeRun run) {
-      this.run = run;
-    }
-  }
+  private record PendingStep(VolumeRun run, AsyncCall<VolumeStepAnswer> call) {}
 
   private final BackupNodes nodes;
-  private final Queue<String> answered = new ConcurrentLinkedQueue<>();
-  private final Map<String, Asking> asking = new HashMap<>();
-  private final Map<ReplacedData, CompletableFuture<Boolean>> removing = new HashMap<>();
+  private final Map<String, PendingStep> pendingSteps = new HashMap<>();
+  private final Map<ReplacedData, AsyncCall<Boolean>> removing = new HashMap<>();
   /** The volume whose backup uses each target. restic removes old backups only while nothing else uses the repository. */
   private final Map<String, String> turns = new HashMap<>();
-  private Runnable wake = () -> { };
 
   public VolumeBackups(BackupNodes nodes) {
     this.nodes = nodes;
@@ -104,13 +92,9 @@ public final class VolumeBackups extends Reconciler<String> {
   }
 
   @Override
-  public void wakeBy(Runnable waker) {
-    wake = waker;
-  }
-
-  @Override
   protected void restart(StoreView view, Instant now) {
-    asking.clear();
+    pendingSteps.values().forEach(step -> step.call.cancel());
+    pendingSteps.clear();
     turns.clear();
     view.all(Table.SERVICE).forEach(service -> BackupLabels.of(service.getSpec()).keySet().forEach(this::enqueue));
     BackedUpVolumes.resources(view).stream().flatMap(resource -> VolumeBackup.of(resource).stream()).forEach(state -> {
@@ -155,21 +139,6 @@ public final class VolumeBackups extends Reconciler<String> {
   }
 
   @Override
-  protected void woken(StoreView view, Instant now) {
-    for (String volume = answered.poll(); volume != null; volume = answered.poll()) {
-      enqueue(volume);
-    }
-  }
-
-  private <T> CompletableFuture<T> waking(String volume, CompletableFuture<T> call) {
-    call.whenComplete((_, _) -> {
-      answered.add(volume);
-      wake.run();
-    });
-    return call;
-  }
-
-  @Override
   protected void reconcile(String volume, StoreView view, Instant now) {
     Optional<Resource> stored = view.get(Table.RESOURCE, VolumeBackup.id(volume));
     VolumeBackupState before = stored.flatMap(VolumeBackup::of).orElse(VolumeBackupState.newBuilder().setVolume(volume).build());
@@ -177,7 +146,9 @@ public final class VolumeBackups extends Reconciler<String> {
     if (!usesTarget(before.getRun())) {
       turns.values().remove(volume);
     }
-    asking.computeIfPresent(volume, (_, last) -> last.run.equals(before.getRun()) ? last : null);
+    if (pendingSteps.containsKey(volume) && !pendingSteps.get(volume).run.equals(before.getRun())) {
+      pendingSteps.remove(volume).call.cancel();
+    }
     List<Unit.Write> writes = new ArrayList<>();
     if (before.hasRun()) {
       writes.addAll(advance(state, view, now));
@@ -256,22 +227,14 @@ public final class VolumeBackups extends Reconciler<String> {
 
   private List<Unit.Write> ask(VolumeBackupState.Builder state, Node node, StoreView view, Instant now) {
     String volume = state.getVolume();
-    Asking step = asking.computeIfAbsent(volume, _ -> new Asking(state.getRun()));
-    if (step.call.filter(CompletableFuture::isDone).isPresent()) {
-      CompletableFuture<VolumeStepAnswer> call = step.call.get();
-      if (!call.isCompletedExceptionally() && call.join().getDone()) {
-        return call.join().getError().isEmpty() ? Runs.done(state, view, now) : fail(state, call.join().getError(), now);
-      }
-      step.call = Optional.empty();
-      step.silentSince = call.isCompletedExceptionally() ? step.silentSince.or(() -> Optional.of(now)) : Optional.empty();
-      step.notBefore = call.isCompletedExceptionally() ? now.plus(RETRY) : now;
-      if (step.silentSince.filter(since -> now.isAfter(since.plus(LONGEST_SILENCE))).isPresent()) {
-        return fail(state, "node " + NodeName.of(node) + " does not answer", now);
-      }
+    PendingStep step = pendingSteps.computeIfAbsent(volume, _ -> new PendingStep(state.getRun(), newCall(volume, NODE_CALL)));
+    if (step.call.result().orElse(null) instanceof CallResult.Succeeded(VolumeStepAnswer response) && response.getDone()) {
+      return response.getError().isEmpty() ? Runs.done(state, view, now) : fail(state, response.getError(), now);
     }
-    if (now.isBefore(step.notBefore)) {
-      enqueueAt(volume, step.notBefore);
-    } else if (step.call.isEmpty()) {
+    if (step.call.hasFailedFor(LONGEST_SILENCE, now)) {
+      return fail(state, "node " + NodeName.of(node) + " does not answer", now);
+    }
+    if (step.call.isReady()) {
       String name = step.run.getPlan().getTarget();
       Optional<BackupTarget> target = BackedUpVolumes.target(volume, name, view);
       if (target.isEmpty() && step.run.getStep() != Step.SWAP) {
@@ -280,7 +243,7 @@ public final class VolumeBackups extends Reconciler<String> {
       VolumeStepCall.Builder call = VolumeStepCall.newBuilder().setVolume(volume).setRun(step.run);
       target.ifPresent(call::setTarget);
       VolumeTasks.of(volume, node.getId(), view).forDump().ifPresent(task -> call.setTaskId(task.getId()));
-      step.call = Optional.of(waking(volume, nodes.step(call.build())));
+      step.call.start(now, () -> nodes.step(call.build()));
     }
     return List.of();
   }
@@ -310,10 +273,14 @@ public final class VolumeBackups extends Reconciler<String> {
       return Optional.of(data.toBuilder().setAway(NodeFitness.down(node))
           .setUntil(WireTime.timestamp(now.plus(NodeFitness.down(node) ? HOUR : Runs.KEPT))).build());
     }
-    if (!removing.computeIfAbsent(data, _ -> waking(volume, nodes.remove(node.getId(), data.getVolume()))).isDone()) {
+    if (!removing.containsKey(data)) {
+      removing.put(data, newCall(volume, NODE_CALL));
+      removing.get(data).start(now, () -> nodes.remove(node.getId(), data.getVolume()));
+    }
+    if (removing.get(data).isRunning()) {
       return Optional.of(data);
     }
-    if (removing.remove(data).exceptionally(_ -> false).join()) {
+    if (removing.remove(data).result().orElseThrow().fold(removed -> removed, _ -> false)) {
       log.info("volume {} on node {}, which a restore has left, is removed", data.getVolume(), NodeName.of(node));
       return Optional.empty();
     }

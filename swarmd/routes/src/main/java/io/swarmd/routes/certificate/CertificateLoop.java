@@ -5,7 +5,6 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.DoorKeys;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.HostCertificate;
-import io.swarmd.loop.FailureCause;
 import io.swarmd.model.route.Door;
 import io.swarmd.model.route.DoorSecrets;
 import io.swarmd.model.route.HostNames;
@@ -21,6 +20,9 @@ import io.swarmd.store.Interest;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.control.AsyncCall;
+import io.swarmd.store.control.CallPolicy;
+import io.swarmd.store.control.CallResult;
 import io.swarmd.store.control.Reconciler;
 import io.swarmd.store.route.RouteTable;
 import java.time.Duration;
@@ -31,14 +33,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +53,7 @@ public final class CertificateLoop extends Reconciler<String> {
   /** The key of all that is no single host's. */
   private static final String TABLE = "";
   private static final int MOST_CALLS = 4;
-  private static final Duration CALL_LIMIT = Duration.ofMinutes(5);
+  private static final CallPolicy CA_CALL = CallPolicy.withTimeout(Duration.ofMinutes(5));
   /** A stack that is deployed again needs no new order. */
   private static final Duration KEPT = Duration.ofDays(30);
   private static final Duration FIRST_POLL = Duration.ofSeconds(1);
@@ -64,24 +63,15 @@ public final class CertificateLoop extends Reconciler<String> {
   private static final Duration LONGEST_ASK = Duration.ofDays(1);
 
   private final HostAuthorities authorities;
-  private final Queue<Answer> answers = new ConcurrentLinkedQueue<>();
+  private final Map<String, AsyncCall<?>> calls = new HashMap<>();
   private final Map<String, Progress> hosts = new HashMap<>();
   private final SequencedSet<String> waitingForCall = new LinkedHashSet<>();
   private Set<String> wanted = Set.of();
   private DoorSettings settings = DoorSettings.getDefaultInstance();
   private boolean hasDoor;
-  private int calls;
-  private Runnable wake = () -> { };
-
-  /** @param version of the secret that the call was made for */
-  private record Call(String host, long version, Instant limit) {}
-
-  /** @param result what to store, by the time of the answer */
-  private record Answer(Call call, Function<Instant, HostCertificate> result) {}
 
   /** What only this leader knows of a host. A new one asks again. */
   private static final class Progress {
-    Optional<Call> call = Optional.empty();
     /** Is written until the secret has another version. If somebody else has changed that, the step is repeated. */
     Optional<HostCertificate> result = Optional.empty();
     long resultVersion;
@@ -119,15 +109,11 @@ public final class CertificateLoop extends Reconciler<String> {
   }
 
   @Override
-  public void wakeBy(Runnable waker) {
-    wake = waker;
-  }
-
-  @Override
   protected void restart(StoreView view, Instant now) {
     hosts.clear();
     waitingForCall.clear();
-    calls = 0;
+    calls.values().forEach(AsyncCall::cancel);
+    calls.clear();
     wanted = Set.of();
     enqueue(TABLE);
     view.byIdPrefix(Table.SECRET, DoorSecrets.HOST_PREFIX)
@@ -145,22 +131,8 @@ public final class CertificateLoop extends Reconciler<String> {
     }
   }
 
-  @Override
-  protected void woken(StoreView view, Instant now) {
-    for (Answer answer = answers.poll(); answer != null; answer = answers.poll()) {
-      Progress progress = hosts.get(answer.call().host());
-      if (progress != null && progress.call.equals(Optional.of(answer.call()))) {
-        end(progress, answer.result().apply(now));
-        enqueue(answer.call().host());
-      }
-    }
-  }
-
-  private void end(Progress progress, HostCertificate result) {
-    progress.resultVersion = progress.call.orElseThrow().version();
-    progress.result = Optional.of(result);
-    progress.call = Optional.empty();
-    calls--;
+  private void release(String host) {
+    Optional.ofNullable(calls.remove(host)).ifPresent(AsyncCall::cancel);
     // One of them may no longer need its call, so all try again.
     waitingForCall.forEach(this::enqueue);
     waitingForCall.clear();
@@ -204,10 +176,8 @@ public final class CertificateLoop extends Reconciler<String> {
 
   private void retire(String host, Optional<Secret> secret, Instant now) {
     HostCertificate stored = DoorSecrets.certificate(secret);
-    Progress progress = hosts.remove(host);
-    if (progress != null && progress.call.isPresent()) {
-      end(progress, stored);
-    }
+    hosts.remove(host);
+    release(host);
     if (secret.isEmpty()) {
       return;
     }
@@ -248,10 +218,7 @@ public final class CertificateLoop extends Reconciler<String> {
     }
 
     void advance() {
-      progress.call.filter(call -> !now.isBefore(call.limit())).ifPresent(_ -> end(progress,
-          OrderRules.failed(stored, new Failure("the CA does not answer", false, Optional.empty()), now)));
-      if (progress.call.isPresent()) {
-        enqueueAt(name, progress.call.get().limit());
+      if (calls.containsKey(name)) {
         return;
       }
       progress.result = progress.result.filter(result -> progress.resultVersion == version && !result.equals(stored));
@@ -373,23 +340,26 @@ public final class CertificateLoop extends Reconciler<String> {
      */
     private <T> boolean call(HostCertificate from, Supplier<CompletableFuture<T>> start,
         BiFunction<T, Instant, HostCertificate> result) {
-      if (calls >= MOST_CALLS) {
+      if (calls.size() >= MOST_CALLS) {
         waitingForCall.add(name);
         return false;
       }
-      Call call = new Call(name, version, now.plus(CALL_LIMIT));
-      calls++;
-      progress.call = Optional.of(call);
-      enqueueAt(name, call.limit());
-      var _ = start.get().whenComplete((answer, failure) -> {
-        answers.add(new Answer(call, at -> failure == null ? result.apply(answer, at) : failed(from, failure, at)));
-        wake.run();
+      AsyncCall<T> call = newCall(name, CA_CALL);
+      calls.put(name, call);
+      call.start(now, start, (outcome, at) -> {
+        release(name);
+        progress.resultVersion = version;
+        progress.result = Optional.of(switch (outcome) {
+          case CallResult.Succeeded(T value) -> result.apply(value, at);
+          case CallResult.Failed(Throwable cause) -> failed(from, cause, at);
+          // The order is kept, because the CA may have issued the certificate.
+          case CallResult.Unknown(_) -> failed(from, new Failure("the CA does not answer", false, Optional.empty()), at);
+        });
       });
       return true;
     }
 
-    private HostCertificate failed(HostCertificate from, Throwable failure, Instant at) {
-      Throwable cause = FailureCause.of(failure);
+    private HostCertificate failed(HostCertificate from, Throwable cause, Instant at) {
       Failure known = cause instanceof Failure own ? own : new Failure(cause.toString(), true, Optional.empty());
       log.warn("{} gets no certificate: {}", name, known.getMessage());
       return OrderRules.failed(from, known, at);
