@@ -3,6 +3,8 @@ package io.swarmd.backups;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarmd.alerts.AlertsFeature;
+import io.swarmd.alerts.HttpWebhook;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.v1.AccessPolicy;
@@ -31,7 +33,9 @@ import org.junit.jupiter.api.Test;
 /** Who learns of the backups that managers make, and what they mean for older managers. */
 class SwarmBackupCallsTest {
 
-  private final ControlFixture control = new ControlFixture().serving(BackupsFeature.withoutStorage()::services);
+  private final BackupsFeature feature = BackupsFeature.withoutStorage();
+  private final ControlFixture control = new ControlFixture().serving(feature::services)
+      .serving(new AlertsFeature(new HttpWebhook(Runnable::run), List.of(feature))::services);
   private final SwarmBackupsGrpc.SwarmBackupsFutureStub backups = SwarmBackupsGrpc.newFutureStub(control.channel);
 
   @AfterEach
