@@ -28,6 +28,11 @@
     </dependency>
     <dependency>
       <groupId>io.swarmd</groupId>
+      <artifactId>restic</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.swarmd</groupId>
       <artifactId>control-api</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

@@ -13,11 +13,6 @@
   <dependencies>
     <dependency>
       <groupId>io.swarmd</groupId>
-      <artifactId>restic</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.swarmd</groupId>
       <artifactId>store</artifactId>
       <version>${project.version}</version>
     </dependency>
