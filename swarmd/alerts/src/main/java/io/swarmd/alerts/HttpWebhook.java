@@ -3,7 +3,6 @@ package io.swarmd.alerts;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.swarmd.alerts.WebhookSender;
 import io.swarmd.api.v1.Notice;
 import io.swarmd.api.v1.Problem;
 import io.swarmd.api.v1.WebhookSettings;

@@ -36,7 +36,6 @@ import io.swarmd.controlapi.watch.WatchService;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.proto.CallingUser;
-import io.swarmd.restic.Restic;
 import io.swarmd.store.fixture.GivenGroup;
 import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.simulated.StoreFixture;

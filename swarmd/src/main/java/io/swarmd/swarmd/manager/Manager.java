@@ -45,7 +45,6 @@ import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.proto.AuditReporter;
 import io.swarmd.raftstore.RaftLog;
 import io.swarmd.raftstore.RaftSettings;
-import io.swarmd.restic.Restic;
 import io.swarmd.store.Store;
 import io.swarmd.store.Table;
 import io.swarmd.store.group.ManagerGroup;
