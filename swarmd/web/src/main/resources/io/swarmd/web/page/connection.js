@@ -147,7 +147,7 @@ export async function ask(path, body) {
     answer = await fetch(withKey(path), body && {method: 'POST', headers: {'Content-Type': 'application/json'},
       body: JSON.stringify(body)});
   } catch {
-    throw new Error('swarmd does not answer');
+    throw new Error('swarmd is not responding');
   }
   const text = await answer.text();
   const reply = text.startsWith('{') ? JSON.parse(text) : {};
@@ -155,7 +155,7 @@ export async function ask(path, body) {
     shutOut(answer.status, reply);
   }
   if (!answer.ok) {
-    throw new Error(reply.message ?? `swarmd answers ${answer.status}`);
+    throw new Error(reply.message ?? `swarmd returned HTTP ${answer.status}`);
   }
   return reply;
 }

@@ -1,4 +1,4 @@
-// Curves of what a service or a node used in the last 15 minutes.
+// Charts of a service's or node's resource usage in the last 15 minutes.
 
 import {make, set, show, write} from './dom.js';
 import {usage} from './usage.js';
@@ -24,7 +24,7 @@ function scaleTop(highest, unit) {
   return whole * [1, 2, 5, 10, 20, 50, 100, 200, 500, unit].find(step => step * whole >= highest * (1 - 1e-9));
 }
 
-/** Returns the SVG path of one figure. Each stretch begins with a line of no length, so that a lone point is a dot. */
+/** Returns the SVG path of one metric. Each stretch begins with a line of no length, so that a lone point is a dot. */
 function path(points, key, top) {
   let before;
   return points.filter(point => point[key] !== undefined).map(point => {
@@ -97,7 +97,7 @@ function gaps(measured, running) {
     return `No usage data: ${usage.trouble}.`;
   }
   if (running === 0 && measured === 0) {
-    return 'No task runs, so there is no current data.';
+    return 'No running tasks, so no current data.';
   }
   if (measured === 0) {
     return `No usage data. ${WHY_NONE}`;

@@ -25,7 +25,7 @@ function moved(tasks) {
 function waits(tasks) {
   const alike = Map.groupBy(tasks, task => task.text);
   return [...alike.values()].map(same => make('li', {},
-    make('strong', {class: 'bad'}, count(same.length, 'task would wait', 'tasks would wait')),
+    make('strong', {class: 'bad'}, count(same.length, 'task would be pending', 'tasks would be pending')),
     `: ${names(same.map(task => task.task))}`, explanation(same[0])));
 }
 
@@ -33,7 +33,7 @@ function description(preview) {
   const lines = [...waits(preview.waiting), ...moved(preview.moved),
     ...(preview.ending.length ? [make('li', {}, `${count(preview.ending.length, 'task stops', 'tasks stop')} without `
       + `a replacement: ${names(preview.ending)}`)] : [])];
-  return lines.length ? make('ul', {}, ...lines) : make('p', {}, 'Nothing: no task runs here.');
+  return lines.length ? make('ul', {}, ...lines) : make('p', {}, 'No tasks are running on this node.');
 }
 
 /** Creates the panel of a node. */
@@ -72,8 +72,8 @@ export function drain(nodeId) {
         shown = key;
         answer.replaceChildren();
         buttons.replaceChildren(...[
-          node.availability !== 'drain' && seesAll() && button('What would draining do?', preview),
-          node.availability !== 'active' && mayChangeNodes() && button('Take tasks again', become('active')),
+          node.availability !== 'drain' && seesAll() && button('Preview drain', preview),
+          node.availability !== 'active' && mayChangeNodes() && button('Activate', become('active')),
         ].filter(one => one));
       }
     },

@@ -5,23 +5,23 @@ import {nodeName, serviceName} from './facts.js';
 import {swarm} from './swarm.js';
 import {ago, moment} from './words.js';
 
-const STATES = {ready: 'is ready', disconnected: 'lost its connection', unknown: 'is not heard of yet', down: 'is down',
-  active: 'takes tasks', pause: 'is paused', drain: 'is drained'};
-const UPDATES = {'paused': 'its update is paused', 'completed': 'its update is done',
-  'rollback-started': 'goes back to what ran before',
-  'rollback-paused': 'going back is paused', 'rollback-completed': 'went back to what ran before'};
+const STATES = {ready: 'is ready', disconnected: 'lost its connection', unknown: 'has not connected yet', down: 'is down',
+  active: 'is active', pause: 'is paused', drain: 'is drained'};
+const UPDATES = {'paused': 'update paused', 'completed': 'update completed',
+  'rollback-started': 'rollback started',
+  'rollback-paused': 'rollback paused', 'rollback-completed': 'rollback completed'};
 
 function words(one) {
   switch (one.kind) {
     case 'task-failed': return `task ${one.slot ?? ''} failed on ${nodeName(one.node)}`.replace('  ', ' ');
     case 'service-made': return 'was deployed';
     case 'service-removed': return 'was removed';
-    case 'update-began': return 'an update began';
+    case 'update-began': return 'update started';
     case 'update': return UPDATES[one.state] ?? one.state;
     case 'node-joined': return 'joined the swarm';
     case 'node-removed': return 'left the swarm';
     case 'node-down': return 'is down';
-    case 'leader': return 'leads the managers';
+    case 'leader': return 'is the leader';
     default: return STATES[one.state] ?? one.state ?? one.kind;
   }
 }
@@ -43,7 +43,7 @@ function fill(row, one) {
 /** Returns the events that match the filter. */
 export function eventList(most = 20) {
   const all = make('ul', {class: 'events'});
-  const nothing = make('p', {class: 'nothing'}, 'Nothing that is still known.');
+  const nothing = make('p', {class: 'nothing'}, 'No events.');
   return {
     element: make('div', {}, all, nothing),
     update(fits, search) {

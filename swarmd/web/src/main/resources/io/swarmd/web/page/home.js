@@ -42,13 +42,13 @@ export function troubleList(element, all) {
 function headline(all) {
   const running = [...swarm.tasks.values()].filter(runs).length;
   if (all.length > 0) {
-    return count(all.length, 'thing needs a look', 'things need a look');
+    return count(all.length, 'problem', 'problems');
   }
   const short = facts.services.filter(service => facts.standing.get(service.id).isShort).length;
   if (short > 0) {
-    return `${count(short, 'service starts', 'services start')}: ${count(running, 'task runs', 'tasks run')}`;
+    return `${count(short, 'service starting', 'services starting')}: ${count(running, 'task running', 'tasks running')}`;
   }
-  return swarm.services.size === 0 ? 'Nothing is deployed yet' : `All is well: ${count(running, 'task runs', 'tasks run')}`;
+  return swarm.services.size === 0 ? 'No services yet' : `No problems: ${count(running, 'task running', 'tasks running')}`;
 }
 
 export function home() {
@@ -56,10 +56,10 @@ export function home() {
   const summary = make('p', {class: 'summary'});
   const attention = make('ul', {class: 'troubles'});
   const more = make('p', {class: 'fine'});
-  const filters = make('div', {class: 'filters', role: 'group', 'aria-label': 'Which nodes'});
+  const filters = make('div', {class: 'filters', role: 'group', 'aria-label': 'Filter nodes'});
   const grid = make('ul', {class: 'nodes'});
-  const key = make('p', {class: 'fine'}, 'Bars: CPUs and memory that are reserved. Squares: tasks in the color of their service; '
-    + 'hollow ones start, pale ones stop.');
+  const key = make('p', {class: 'fine'}, 'Bars: reserved CPU and memory. Squares: tasks in the color of their service; '
+    + 'hollow when starting, pale when stopping.');
   const nothing = make('p', {class: 'nothing'});
   const legend = make('ul', {class: 'legend'});
   const beside = make('section', {class: 'beside', 'aria-label': 'Services'}, make('h2', {}, 'Services'), legend);
@@ -85,7 +85,7 @@ export function home() {
     const [mark, label, number] = row.firstChild.children;
     mark.style.color = color(facts.colors.get(service.id));
     write(label, service.name);
-    write(number, now.reached === now.wanted ? now.wanted : `${now.reached} of ${now.wanted}`);
+    write(number, now.reached === now.wanted ? now.wanted : `${now.reached}/${now.wanted}`);
     row.classList.toggle('short', now.isShort);
   }
 
@@ -117,7 +117,7 @@ export function home() {
     show(key, !isRoomy());
     showNodes(grid, nodes, chosen ?? (search && wanted.size === 1 ? [...wanted][0] : undefined));
     show(nothing, nodes.length === 0);
-    write(nothing, search ? `No node, and no task on one, has “${search}” in its name.` : 'No node is like that.');
+    write(nothing, search ? `No nodes or tasks match “${search}”.` : 'No matching nodes.');
     list(legend, services, service => service.id, legendRow, fillLegend);
     show(beside, swarm.services.size > 0);
   }

@@ -28,9 +28,9 @@ export function localVolumes() {
     }, (row, volume) => cells(row, COLUMNS,
       [volume.name, row.place, size(volume.size), volume.users, volume.status, ago(volume.changed)]));
     show(element, shown.length > 0);
-    write(note, trouble ? `The nodes cannot be asked: ${trouble}.`
+    write(note, trouble ? `Cannot query the nodes: ${trouble}.`
       : answer?.missing.length ? `Volumes of these nodes are missing. ${answer.missing.join('; ')}.`
-        : shown.length > 0 ? '' : isAsking ? 'Asking the nodes…' : 'There is no such volume.');
+        : shown.length > 0 ? '' : isAsking ? 'Loading…' : 'No volumes.');
     show(note, note.textContent !== '');
   }
 

@@ -14,9 +14,9 @@ const ESCAPES = /\u001b(?:\[[0-9;?]*[ -/]*[@-~]|\][^\u0007\u001b]*(?:\u0007|\u00
 export function logs(serviceId) {
   const lines = make('div', {class: 'log', role: 'log', tabindex: 0, 'aria-label': 'Log'});
   const note = make('p', {class: 'fine', role: 'status'});
-  const choice = make('select', {'aria-label': 'Whose log', onchange: () => source && open()});
+  const choice = make('select', {'aria-label': 'Task', onchange: () => source && open()});
   const button = make('button', {type: 'button', 'aria-expanded': 'false', onclick: () => (source ? close() : open())},
-    'Show the log');
+    'Show logs');
   const box = make('div', {hidden: true}, lines, note);
   const names = new Map();
   let source;
@@ -52,7 +52,7 @@ export function logs(serviceId) {
 
   function showState(isOpen) {
     show(box, isOpen);
-    write(button, isOpen ? 'Close the log' : 'Show the log');
+    write(button, isOpen ? 'Hide logs' : 'Show logs');
     button.setAttribute('aria-expanded', isOpen);
   }
 
@@ -65,9 +65,9 @@ export function logs(serviceId) {
     stop();
     lines.replaceChildren();
     showState(true);
-    write(note, 'Asking the nodes…');
+    write(note, 'Loading…');
     source = new EventSource(withKey(choice.value ? `api/tasks/${choice.value}/logs` : `api/services/${serviceId}/logs`));
-    source.addEventListener('begin', () => write(note, 'New lines appear here as they are written.'));
+    source.addEventListener('begin', () => write(note, 'Following log output.'));
     source.addEventListener('line', event => {
       unseen.push(line(JSON.parse(event.data)));
       drawing ||= requestAnimationFrame(draw);
@@ -78,7 +78,7 @@ export function logs(serviceId) {
     });
     source.addEventListener('error', () => {
       source?.close();
-      write(note, 'The log was cut off. Close and open it to read on.');
+      write(note, 'The log stream was interrupted. Reopen it to continue.');
     });
   }
 
@@ -89,7 +89,7 @@ export function logs(serviceId) {
     update(tasks) {
       tasks.forEach(task => names.set(task.id, taskName(task)));
       list(choice, [{id: ''}, ...tasks.slice(0, MOST_TASKS)], task => task.id, task => make('option', {value: task.id}),
-        (option, task) => write(option, task.id ? `${taskName(task)}, ${state(task)} ${ago(task.since)}` : 'of all its tasks'));
+        (option, task) => write(option, task.id ? `${taskName(task)}, ${state(task)} ${ago(task.since)}` : 'All tasks'));
     },
   };
 }

@@ -54,9 +54,9 @@ function empty() {
     title: 'swarmd',
     element: text,
     update() {
-      write(text, fact('link').trouble ? `Nothing can be shown: ${fact('link').trouble}.`
-        : connection.state === 'refused' ? `Nothing is shown: ${connection.why}.`
-          : connection.state === 'lost' ? 'swarmd does not answer. This page keeps trying.' : 'Reading the swarm…');
+      write(text, fact('link').trouble ? `Cannot load the swarm: ${fact('link').trouble}.`
+        : connection.state === 'refused' ? `Access denied: ${connection.why}.`
+          : connection.state === 'lost' ? 'swarmd is not responding. Retrying…' : 'Loading…');
     },
   };
 }
@@ -71,18 +71,18 @@ function pageOf(name) {
 
 function banner() {
   const since = clock(connection.since);
-  const all = fault ? [`This page has a fault, and may not show everything: ${fault}. Load it again.`] : [];
+  const all = fault ? [`Page error: ${fault}. Some data may be missing. Reload the page.`] : [];
   if (connection.state === 'lost' && isKnown()) {
-    all.push(`This page has had no news from swarmd on ${fact('page').host} since ${since}, and keeps trying. `
-      + 'What you see is from then.');
+    all.push(`Disconnected from swarmd on ${fact('page').host} since ${since}; reconnecting. `
+      + 'Showing the last known state.');
   }
   if (connection.state === 'full') {
-    all.push('Too many browsers watch this manager. Close one, or open the page of another manager.');
+    all.push('Too many browsers are connected to this manager. Close one, or use another manager.');
   }
   if (isKnown() && fact('link').trouble) {
-    all.push(`The manager here does not answer: ${fact('link').trouble}. What you see may be old.`);
+    all.push(`This manager is not responding: ${fact('link').trouble}. The data may be out of date.`);
   } else if (isKnown() && fact('managers').trouble) {
-    all.push(`Nobody leads the managers: ${fact('managers').trouble}. Tasks go on, but none is replaced and nothing `
+    all.push(`No leader: ${fact('managers').trouble}. Tasks keep running, but none is replaced and nothing `
       + 'can be changed.');
   }
   return all;

@@ -15,7 +15,7 @@ function part(kind, title) {
     update(search) {
       const shown = [...swarm[kind].values()].sort(byName).filter(one => one.name?.toLowerCase().includes(search));
       list(body, shown, one => one.id, () => make('tr'), (row, one) => cells(row, COLUMNS, [one.name,
-        facts.services.filter(service => service[kind]?.includes(one.id)).map(service => service.name).join(', ') || 'nobody',
+        facts.services.filter(service => service[kind]?.includes(one.id)).map(service => service.name).join(', ') || 'unused',
         ago(one.made)]));
       show(element, shown.length > 0);
       show(nothing, shown.length === 0);

@@ -5,7 +5,7 @@ import {facts} from './facts.js';
 import {swarm} from './swarm.js';
 import {byName} from './words.js';
 
-const COLUMNS = ['Network', 'Subnets', 'Driver', 'Kind', 'Services, by their addresses'];
+const COLUMNS = ['Network', 'Subnets', 'Driver', 'Kind', 'Services and addresses'];
 
 function members(id) {
   const element = make('ul', {class: 'plain'});
@@ -25,7 +25,7 @@ function members(id) {
 
 export function networks() {
   const {element, body} = table(...COLUMNS);
-  const nothing = make('p', {class: 'nothing'}, 'There is no such network.');
+  const nothing = make('p', {class: 'nothing'}, 'No networks.');
   return {
     title: 'Networks',
     element: make('article', {}, make('h1', {}, 'Networks'), element, nothing),

@@ -27,7 +27,7 @@ export function node(id) {
   const standing = make('p', {class: 'summary'});
   const details = make('dl');
   const tasks = taskTable('node');
-  const none = make('p', {class: 'nothing'}, 'No task is here.');
+  const none = make('p', {class: 'nothing'}, 'No tasks.');
   const draining = drain(id);
   const used = curves();
   const happened = eventList();
@@ -47,16 +47,16 @@ export function node(id) {
         return;
       }
       const all = tasksOn(id);
-      write(standing, [role(node), condition(node) || 'takes tasks', count(all.length, 'task')].join(', '));
+      write(standing, [role(node), condition(node) || 'active', count(all.length, 'task')].join(', '));
       standing.className = isDown(node) ? 'summary bad' : 'summary';
       const reserved = room(node);
       const pairs = [['CPUs reserved', reserved.cpus], ['Memory reserved', reserved.memory],
         ['GPUs', gpus(node, all)], ['Devices', node.devices?.join(', ')],
         ['Free disk space', node.diskFull ?? (node.diskFree && `${node.diskFree} or more`)], ['Platform', platform(node)],
         ['Address', node.address], ['Host name', node.host !== node.name && node.host], ['Docker Engine', node.engine],
-        ['Version of swarmd', node.version],
+        ['swarmd version', node.version],
         ['Labels', Object.entries(node.labels ?? {}).map(label => label.join('=')).join(', ')],
-        ['Message', node.message], ['Joined', moment(node.made)], ['Id', node.id]];
+        ['Message', node.message], ['Joined', moment(node.made)], ['ID', node.id]];
       if (shown !== String(pairs)) {
         shown = String(pairs);
         details.replaceChildren(...factList(pairs));

@@ -1,4 +1,4 @@
-// A version that waits for its promotion, or an old set of tasks that is kept: errors by version, and the ways forward and back.
+// Canary and blue-green rollouts: errors by version, and the buttons to promote and roll back.
 
 import {ask} from './connection.js';
 import {cells, list, make, show, table, write} from './dom.js';
@@ -6,8 +6,8 @@ import {role, runs, tasksOf} from './facts.js';
 import {usage} from './usage.js';
 import {mayChange} from './user.js';
 
-const GROUPS = {canary: 'Canaries', next: 'Next set', serving: 'Present version', kept: 'Kept set'};
-const COLUMNS = ['Tasks', 'Run', 'Traffic', 'Errors'];
+const GROUPS = {canary: 'Canaries', next: 'Preview (next)', serving: 'Current', kept: 'Previous (kept)'};
+const COLUMNS = ['Tasks', 'Running', 'Traffic', 'Errors'];
 
 function errors(tasks) {
   const read = tasks.map(task => usage.tasks[task.id]?.requests).filter(one => one);
@@ -24,7 +24,7 @@ function headline(service) {
   if (service.trialFailure) {
     return 'The new version has failed.';
   }
-  return service.update === 'paused' ? 'A new version waits for its promotion.' : 'A new version is being tried.';
+  return service.update === 'paused' ? 'A new version is awaiting promotion.' : 'A new version is being evaluated.';
 }
 
 export function rollout(id) {
@@ -49,7 +49,7 @@ export function rollout(id) {
   }
 
   const promote = button('Promote', 'promotion');
-  const buttons = make('div', {class: 'buttons'}, promote, button('Take back', 'rollback'), refusal);
+  const buttons = make('div', {class: 'buttons'}, promote, button('Roll back', 'rollback'), refusal);
   return {
     element: make('section', {class: 'panel rollout', hidden: true}, title, ' ', text, groups, buttons),
     update(service) {
@@ -57,13 +57,13 @@ export function rollout(id) {
       show(this.element, Boolean(service.trial || service.keeps));
       this.element.classList.toggle('warn', Boolean(service.trialFailure));
       write(title, headline(service));
-      write(text, service.trial ? service.updateMessage ?? '' : 'They get no traffic, and can have it back at once.');
+      write(text, service.trial ? service.updateMessage ?? '' : 'They get no traffic; a rollback is immediate.');
       const byRole = Map.groupBy(tasksOf(id).filter(task => !task.ends), role);
       const traffic = {next: `only as next.${service.name}`, kept: 'none'};
       const isCounted = service.trial && service.countsErrors;
       list(body, Object.keys(GROUPS).filter(one => byRole.has(one)), one => one, () => make('tr'), (row, one) => {
         const tasks = byRole.get(one);
-        cells(row, COLUMNS, [GROUPS[one], `${tasks.filter(runs).length} of ${tasks.length}`, traffic[one] ?? 'yes',
+        cells(row, COLUMNS, [GROUPS[one], `${tasks.filter(runs).length}/${tasks.length}`, traffic[one] ?? 'yes',
           isCounted ? errors(tasks) : 'not counted']);
       });
       show(buttons, mayChange(id));

@@ -1,11 +1,11 @@
-// Routes: whether each works, its certificate, and what the doors count.
+// Routes: whether each works, its certificate, and proxy metrics.
 
 import {ask} from './connection.js';
 import {cells, list, make, show, table, write} from './dom.js';
 import {moment} from './words.js';
 
 const COLUMNS = ['Route', 'Service', 'Tasks', 'Certificate', 'Requests', 'Errors', 'Response time', 'Status'];
-/** Doors report every ten seconds. */
+/** Proxies report every ten seconds. */
 const AGAIN_MILLIS = 5_000;
 
 let known = [];
@@ -32,7 +32,7 @@ export function followRoutes(isShown, changed) {
 }
 
 function status(route) {
-  return route.problem ? route.problem + (route.nextTry ? `; next try at ${moment(route.nextTry)}` : '') : 'works';
+  return route.problem ? route.problem + (route.nextTry ? `; next attempt at ${moment(route.nextTry)}` : '') : 'OK';
 }
 
 function perSecond(rate) {
@@ -53,11 +53,11 @@ export function routes() {
         return row;
       }, (row, route) => cells(row, COLUMNS, [route.name, row.service,
         route.target.startsWith('port') ? `${route.tasks} on ${route.target}` : route.target,
-        route.expires ? `${route.issuer}, until ${new Date(route.expires * 1000).toISOString().slice(0, 10)}` : 'none',
+        route.expires ? `${route.issuer}, expires ${new Date(route.expires * 1000).toISOString().slice(0, 10)}` : 'none',
         perSecond(route.requests), perSecond(route.errors), route.requests ? `${route.millis} ms` : '', status(route)]));
       show(element, shown.length > 0);
-      write(note, trouble ? `The routes cannot be read: ${trouble}.`
-        : shown.length > 0 || !asked ? '' : 'There is no such route. A service gets one by the label swarmd.route.');
+      write(note, trouble ? `Cannot load routes: ${trouble}.`
+        : shown.length > 0 || !asked ? '' : 'No routes. Add one with the service label swarmd.route.');
       show(note, note.textContent !== '');
     },
   };

@@ -1,14 +1,14 @@
-// The number of a service's tasks: why it is what it is, and the forms that change it by hand and by load.
+// A service's replica count: the reason for it, and the forms for manual scaling and autoscaling.
 
 import {ask} from './connection.js';
 import {make, show, write} from './dom.js';
 import {ago} from './words.js';
 
 /** The member of a request, that of a service, and the name of its field. */
-const SETTINGS = [['min', 'scaleMin', 'Fewest tasks'], ['max', 'scaleMax', 'Most tasks'], ['cpu', 'scaleCpu', 'CPU target, %'],
-  ['memory', 'scaleMemory', 'Memory target, %'], ['requests', 'scaleRequests', 'Requests a second for a task']];
+const SETTINGS = [['min', 'scaleMin', 'Min replicas'], ['max', 'scaleMax', 'Max replicas'], ['cpu', 'scaleCpu', 'CPU target, %'],
+  ['memory', 'scaleMemory', 'Memory target, %'], ['requests', 'scaleRequests', 'Requests/s per replica']];
 
-/** Sends a change, and shows why it was refused or what the manager made of it. */
+/** Sends a change, and shows the error or the result. */
 async function send(path, body, answer) {
   try {
     const {warning} = await ask(path, body);
@@ -21,7 +21,7 @@ async function send(path, body, answer) {
 }
 
 export function scaling(id) {
-  const number = make('input', {type: 'number', min: 0, max: 100000, inputmode: 'numeric', 'aria-label': 'How many tasks'});
+  const number = make('input', {type: 'number', min: 0, max: 100000, inputmode: 'numeric', 'aria-label': 'Replicas'});
   const answer = make('span', {role: 'status'});
   const element = make('form', {class: 'buttons', onsubmit: event => {
     event.preventDefault();
@@ -47,7 +47,7 @@ export function scalingByLoad(id) {
   const answer = make('span', {role: 'status'});
   const fields = SETTINGS.map(() => make('input', {type: 'number', min: 1, inputmode: 'numeric'}));
   const path = `api/services/${id}/scaling`;
-  const off = make('button', {type: 'button', onclick: () => send(path, {}, answer)}, 'Stop scaling');
+  const off = make('button', {type: 'button', onclick: () => send(path, {}, answer)}, 'Disable autoscaling');
   const form = make('form', {class: 'buttons settings', onsubmit: event => {
     event.preventDefault();
     send(path, Object.fromEntries(SETTINGS.map(([member], at) => [member, fields[at].valueAsNumber])
@@ -65,12 +65,12 @@ export function scalingByLoad(id) {
       this.element.classList.toggle('panel', isSet);
       this.element.classList.toggle('warn', Boolean(service.scaleAtMax) || isSet && !service.scaleRule);
       show(why, isSet);
-      write(rule, service.scaleRule && `Scaled by load, ${service.scaleRule}.`);
+      write(rule, service.scaleRule && `Autoscaling: ${service.scaleRule}.`);
       write(reason, isSet ? `${service.scaleReason[0].toUpperCase()}${service.scaleReason.slice(1)}.` : '');
       write(change, service.scaleChange && `Last change ${ago(service.scaleChanged)} ago: ${service.scaleChange}.`);
       show(settings, mayChange);
       show(off, isSet);
-      write(summary, isSet ? 'Change bounds and targets' : 'Scale by load');
+      write(summary, isSet ? 'Edit autoscaling' : 'Autoscaling');
       const values = SETTINGS.map(([, member]) => service[member] ?? '');
       if (known !== String(values)) {
         known = String(values);

@@ -20,9 +20,9 @@ import {waiting} from './waiting.js';
 import {ago, cpus, memory, moment} from './words.js';
 
 const UPDATES = {
-  'updating': 'An update is under way', 'paused': 'The update is paused', 'completed': 'The last update is done',
-  'rollback-started': 'It is going back to what ran before', 'rollback-paused': 'Going back is paused',
-  'rollback-completed': 'The last update failed, and it went back to what ran before',
+  'updating': 'Update in progress', 'paused': 'Update paused', 'completed': 'Update completed',
+  'rollback-started': 'Rollback in progress', 'rollback-paused': 'Rollback paused',
+  'rollback-completed': 'The last update failed and was rolled back',
 };
 const UNDER_WAY = new Set(['updating', 'paused', 'rollback-started', 'rollback-paused']);
 /** Minimum time between two requests for past tasks. */
@@ -36,15 +36,15 @@ function details(service) {
   const networks = Object.entries(service.networks ?? {})
     .map(([id, address]) => `${swarm.networks.get(id)?.name ?? id}${address ? ` ${address}` : ''}`).join(', ');
   return [['Image', service.image], ['Stack', service.stack], ['Ports', (service.ports ?? []).join(', ')], ['Networks', networks],
-    ['Runs where', (service.constraints ?? []).join(', ')],
-    ['Each reserves', [service.reservedCpus && `${cpus(service.reservedCpus)} CPUs`,
+    ['Constraints', (service.constraints ?? []).join(', ')],
+    ['Reservations', [service.reservedCpus && `${cpus(service.reservedCpus)} CPUs`,
       service.reservedMemory && memory(service.reservedMemory)].filter(part => part).join(', ')],
-    ['Each may use', [service.cpuLimit && `${cpus(service.cpuLimit)} CPUs`,
+    ['Limits', [service.cpuLimit && `${cpus(service.cpuLimit)} CPUs`,
       service.memoryLimit && memory(service.memoryLimit)].filter(part => part).join(', ')],
     ['Secrets', names('secrets', service.secrets)], ['Configs', names('configs', service.configs)],
     ['Cluster volumes', (service.volumes ?? []).join(', ')],
-    ['Its data', {stay: 'stays on the node of each slot', move: 'moves with a slot when its node is drained'}[service.sticky]],
-    ['Made', moment(service.made)], ['Id', service.id]];
+    ['Data', {stay: 'stays on the pinned node', move: 'moves with a replica when its node is drained'}[service.sticky]],
+    ['Created', moment(service.made)], ['ID', service.id]];
 }
 
 /** Describes the progress of an update. */
@@ -61,7 +61,7 @@ function updating() {
       write(title, `${UPDATES[service.update]}.`);
       const isStuck = Boolean(service.update?.includes('paused'));
       this.element.classList.toggle('warn', isStuck);
-      write(text, isUnderWay ? `${now.renewed} of ${now.wanted} tasks are new${isStuck ? `: ${service.updateMessage}` : ''}`
+      write(text, isUnderWay ? `${now.renewed} of ${now.wanted} tasks updated${isStuck ? `: ${service.updateMessage}` : ''}`
         : `${ago(service.updateEnded)} ago`);
       show(bar, isUnderWay);
       bar.max = now.wanted || 1;
@@ -82,8 +82,8 @@ export function service(id) {
   const current = taskTable('service', {addresses: place});
   const past = taskTable('service', {isPast: true});
   const used = curves();
-  const none = make('p', {class: 'nothing'}, 'No task is here now.');
-  const noPast = make('p', {class: 'nothing'}, 'No task of it has ended.');
+  const none = make('p', {class: 'nothing'}, 'No tasks.');
+  const noPast = make('p', {class: 'nothing'}, 'No past tasks.');
   const happened = eventList();
   const output = logs(id);
   const size = scaling(id);
@@ -141,12 +141,12 @@ export function service(id) {
       search = typed;
       const one = swarm.services.get(id);
       show(here, Boolean(one));
-      write(title, one ? one.name : 'This service is not there any more');
+      write(title, one ? one.name : 'Service not found');
       if (!one) {
         return;
       }
-      write(standing, replicas(one) + (one.mode.endsWith('job') ? '' : ' run')
-        + (one.mode.startsWith('global') ? ', one on each node' : ''));
+      write(standing, replicas(one) + (one.mode.endsWith('job') ? '' : ' running')
+        + (one.mode.startsWith('global') ? ', one per node' : ''));
       show(size.element, mayChange(id) && one.mode === 'replicated');
       show(output.element, owns(id));
       size.update(one);

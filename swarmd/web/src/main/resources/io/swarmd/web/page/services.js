@@ -7,13 +7,13 @@ import {serviceFits} from './home.js';
 import {usage} from './usage.js';
 import {percent, size} from './words.js';
 
-const COLUMNS = ['Service', 'Runs', 'CPU', 'Memory', 'Image', 'Ports', 'Update'];
+const COLUMNS = ['Service', 'Replicas', 'CPU', 'Memory', 'Image', 'Ports', 'Update'];
 const QUIET = new Set(['unknown', 'completed', 'rollback-completed']);
 
-/** Returns "3 of 5", and for jobs the completed tasks. */
+/** Returns "3/5", and for jobs the completed tasks. */
 export function replicas(service) {
   const now = facts.standing.get(service.id);
-  return now.isJob ? `${now.done} of ${now.wanted} done` : `${now.running} of ${now.wanted}`;
+  return now.isJob ? `${now.done}/${now.wanted} completed` : `${now.running}/${now.wanted}`;
 }
 
 function stackOf(service) {
@@ -28,7 +28,7 @@ function shortName(service) {
 
 function updateText(service) {
   if (service.trial && !service.trialFailure && service.update === 'paused') {
-    return 'waits for promotion';
+    return 'awaiting promotion';
   }
   return service.update && !QUIET.has(service.update) ? service.update.replace('-', ' ') : '';
 }
@@ -44,7 +44,7 @@ function fill(row, service) {
   row.name.firstChild.style.color = color(facts.colors.get(service.id));
   write(row.name.lastChild, shortName(service));
   const use = usage.services[service.id] ?? {};
-  const bounds = service.scaleRule ? `, by load ${service.scaleMin}–${service.scaleMax}` : '';
+  const bounds = service.scaleRule ? `, autoscaling ${service.scaleMin}–${service.scaleMax}` : '';
   cells(row, COLUMNS, [row.name, replicas(service) + bounds, percent(use.cpus), size(use.memory), service.image,
     (service.ports ?? []).join(', '),
     updateText(service)]);

@@ -1,14 +1,14 @@
-// Where the slots of a sticky service have their data, and the way to let one go.
+// The nodes that the replicas of a sticky service are pinned to, and the button to unpin one.
 
 import {ask} from './connection.js';
 import {cells, list, make, show, table, write} from './dom.js';
 import {swarm} from './swarm.js';
 import {mayChange} from './user.js';
 
-const COLUMNS = ['Slot', 'Data on', 'State', ''];
+const COLUMNS = ['Replica', 'Pinned node', 'State', ''];
 /** Minimum time between two requests. */
 const AGAIN_MILLIS = 1000;
-/** Another user may forget a slot that has no task, which the stream does not show. */
+/** Another user may unpin a slot that has no task, which the stream does not show. */
 const AT_LEAST_MILLIS = 10000;
 
 export function slots(id) {
@@ -23,7 +23,7 @@ export function slots(id) {
   async function forget(slot) {
     try {
       await ask(`api/services/${id}/forget`, {slot: slot.slot, node: slot.node});
-      write(question, `${name}.${slot.slot} is forgotten; its data stays on ${slot.name}.`);
+      write(question, `${name}.${slot.slot} is unpinned; its data stays on ${slot.name}.`);
       await look();
     } catch (refused) {
       question.replaceChildren(make('span', {class: 'bad'}, refused.message));
@@ -34,7 +34,7 @@ export function slots(id) {
     question.replaceChildren(
       `${name}.${slot.slot} may then start on another node, with empty volumes or an older copy that is there. `,
       `Its data stays on ${slot.name}. `,
-      make('button', {type: 'button', onclick: () => forget(slot)}, 'Forget it'),
+      make('button', {type: 'button', onclick: () => forget(slot)}, 'Confirm unpin'),
       make('button', {type: 'button', onclick: () => question.replaceChildren()}, 'Cancel'));
   }
 
@@ -44,7 +44,7 @@ export function slots(id) {
     list(body, shown, slot => `${slot.slot} ${slot.node} ${mayForget(slot)} ${swarm.nodes.has(slot.node)}`, slot => {
       const row = make('tr');
       row.place = swarm.nodes.has(slot.node) ? make('a', {href: `#/node/${slot.node}`}, slot.name) : slot.name;
-      row.forget = mayForget(slot) ? make('button', {type: 'button', onclick: () => askFirst(slot)}, 'Forget') : '';
+      row.forget = mayForget(slot) ? make('button', {type: 'button', onclick: () => askFirst(slot)}, 'Unpin') : '';
       return row;
     }, (row, slot) => cells(row, COLUMNS, [`${name}.${slot.slot}`, row.place, slot.text, row.forget]));
   }

@@ -20,7 +20,7 @@ export function worstFirst(tasks) {
     || (nodeName(one.node) < nodeName(other.node) ? -1 : 1));
 }
 
-function figures(task) {
+function metrics(task) {
   const use = usage.tasks[task.id] ?? {};
   return [percent(use.cpus), size(use.memory), rate(use.received), rate(use.sent)];
 }
@@ -39,7 +39,7 @@ function nameCell(task, href) {
  * @param isPast whether the tasks have ended, and so use nothing
  */
 export function taskTable(of, {addresses, isPast} = {}) {
-  const columns = ['Task', 'State', 'For', of === 'service' ? 'Node' : 'Image', ...addresses ? ['Address'] : [],
+  const columns = ['Task', 'State', 'Age', of === 'service' ? 'Node' : 'Image', ...addresses ? ['Address'] : [],
     ...isPast ? [] : ['CPU', 'Memory', 'Net in', 'Net out'], 'Message'];
   const {element, body} = table(...columns);
   const more = make('p', {class: 'fine'});
@@ -52,7 +52,7 @@ export function taskTable(of, {addresses, isPast} = {}) {
     write(row.name.lastChild, role(task));
     show(row.name.lastChild, role(task) !== 'serving');
     cells(row, columns, [row.name, state(task), ago(task.since), place(task) + (task.gpus ? `, GPU ${task.gpus.join(', ')}` : ''),
-      ...addresses ? [addresses(task)] : [], ...isPast ? [] : figures(task), message(task)]);
+      ...addresses ? [addresses(task)] : [], ...isPast ? [] : metrics(task), message(task)]);
     set(row.children[2], 'title', moment(task.since));
     set(row, 'data-state', task.state);
   }

@@ -1,4 +1,4 @@
-// What needs a look, the worst first. The manager finds the problems, by the same rules as for the webhook.
+// Problems, the most severe first. The manager finds the problems, by the same rules as for the webhook.
 import {facts, tasksOn} from './facts.js';
 import {fact, swarm} from './swarm.js';
 import {ago, count} from './words.js';

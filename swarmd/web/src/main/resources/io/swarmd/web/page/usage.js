@@ -1,4 +1,4 @@
-// What services, nodes and tasks use. The page asks for it only while it is visible and shows figures.
+// What services, nodes and tasks use. The page asks for it only while it is visible and shows metrics.
 
 import {ask} from './connection.js';
 
@@ -6,7 +6,7 @@ import {ask} from './connection.js';
 const AGAIN_MILLIS = 5000;
 const NOTHING = {services: {}, nodes: {}, tasks: {}, history: [], trouble: '', isAnswered: false};
 
-/** The last answer: figures by id, and the history of the service or node that is shown. */
+/** The last answer: metrics by id, and the history of the service or node that is shown. */
 export const usage = {...NOTHING};
 
 /** What the current page wants; undefined if it shows no usage data. */
@@ -23,7 +23,7 @@ async function look() {
   try {
     answer = await ask(`api/usage?${new URLSearchParams(mine.of)}`);
   } catch (refused) {
-    answer = {trouble: refused.message}; // Old figures would look like current ones.
+    answer = {trouble: refused.message}; // Old metrics would look like current ones.
   }
   mine.isAsking = false;
   if (mine === wanted) {
@@ -34,7 +34,7 @@ async function look() {
 }
 
 /**
- * Keeps the figures current, and calls back after each answer.
+ * Keeps the metrics current, and calls back after each answer.
  *
  * @param of {service: ID}, {node: ID}, {} for all services and nodes, or undefined to stop asking
  */

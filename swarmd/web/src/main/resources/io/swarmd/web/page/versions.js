@@ -1,4 +1,4 @@
-// The versions of a service, and the way back to one.
+// The versions of a service, and the button to roll back to one.
 
 import {ask} from './connection.js';
 import {cells, list, make, table, write} from './dom.js';
@@ -23,7 +23,7 @@ export function versions(id) {
         write(refusal, refused.message);
       }
       event.target.disabled = false;
-    }}, 'Go back to it');
+    }}, 'Roll back');
   }
 
   function fill() {

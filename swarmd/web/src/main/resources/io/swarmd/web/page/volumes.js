@@ -20,7 +20,7 @@ function status(volume) {
 
 export function volumes() {
   const {element, body} = table(...COLUMNS);
-  const nothing = make('p', {class: 'nothing'}, 'There is no such volume.');
+  const nothing = make('p', {class: 'nothing'}, 'No volumes.');
   const local = localVolumes();
   return {
     title: 'Volumes',

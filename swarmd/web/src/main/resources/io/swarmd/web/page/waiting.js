@@ -33,7 +33,7 @@ export function waiting() {
       const reply = await ask(`api/waiting?tasks=${some.map(task => task.id).join(',')}`);
       text.replaceChildren(...reply.tasks.map(explanation));
     } catch (refused) {
-      text.replaceChildren(make('p', {}, `${some[0].error ?? 'The reason is not known'} (${refused.message})`));
+      text.replaceChildren(make('p', {}, `${some[0].error ?? 'Unknown reason'} (${refused.message})`));
     }
   }
 
@@ -42,7 +42,7 @@ export function waiting() {
     update(tasks) {
       const waits = tasks.filter(task => !task.ends && ['new', 'pending'].includes(task.state));
       element.hidden = waits.length === 0;
-      title.textContent = `Why ${count(waits.length, 'task waits', 'tasks wait')}`;
+      title.textContent = `Why ${count(waits.length, 'task is pending', 'tasks are pending')}`;
       const question = waits.map(task => `${task.id}${task.error ?? ''}`).join();
       if (waits.length > 0 && question !== asked) {
         explain(waits);

@@ -37,7 +37,7 @@ export function memory(bytes) {
   return amount >= GIB ? `${Math.round(amount / GIB * 10) / 10} GiB` : `${Math.round(amount / MIB)} MiB`;
 }
 
-/** Formats processors in percent of one, as "docker stats" does. Like the next two, it gives a dash for what was not measured. */
+/** Formats CPU usage in percent of a core, as "docker stats" does. Like the next two, it gives a dash for missing values. */
 export function percent(processors) {
   return processors === undefined ? '-' : `${Number((processors * 100).toFixed(processors < 0.1 ? 1 : 0))}%`;
 }

@@ -98,7 +98,7 @@ class PageInBrowserTest {
 
   /** Waits for texts. Fails if the page reports an error. */
   private static void shows(String... texts) {
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(browser.text()).contains(texts).doesNotContain("has a fault"));
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(browser.text()).contains(texts).doesNotContain("Page error"));
   }
 
   private static void press(String button) {
@@ -109,9 +109,9 @@ class PageInBrowserTest {
   void itFollowsChangesOfTheSwarm() {
     deploySome();
     open("");
-    shows("1 thing needs a look", HARMFUL, "1 task waits");
+    shows("1 problem", HARMFUL, "1 task waits");
     manager.put(TestObjects.task("harmful2", harmful, 2, "w2", TaskState.RUNNING));
-    shows("All is well: 22 tasks run");
+    shows("No problems: 22 tasks running");
     manager.put(TestObjects.down(TestObjects.node("w2", NodeRole.WORKER)));
     shows("w2 has been down for 3 min");
   }
@@ -126,7 +126,7 @@ class PageInBrowserTest {
     manager.put(running("m2", NodeRole.MANAGER, "0.5.20270105.080000"), running("w1", NodeRole.WORKER, "0.5.20270105.080000"));
     await().atMost(PATIENCE).untilAsserted(() -> assertThat(browser.text()).doesNotContain("half done", "0.5.2027"));
     open("#/node/w1");
-    shows("Version of swarmd", "0.5.20270105.080000");
+    shows("swarmd version", "0.5.20270105.080000");
   }
 
   /** @param version empty for the last release that reports none */
@@ -148,7 +148,7 @@ class PageInBrowserTest {
     manager.put(TestObjects.node("m1", NodeRole.MANAGER), web, TestObjects.task("t2", web, 2, "m1", TaskState.RUNNING),
         TestObjects.task("t1", web, 1, "m1", TaskState.RUNNING).toBuilder().setSpecVersion(web.getSpecVersion()).build());
     open("#/service/s1");
-    shows("A new version waits for its promotion", "1 of 2 tasks runs the new version", "Canaries", "7.5 % of 40 requests");
+    shows("A new version is awaiting promotion", "1 of 2 tasks runs the new version", "Canaries", "7.5 % of 40 requests");
     browser.picture(PICTURES.resolve("canary.png"), true);
 
     press("Promote");
@@ -157,7 +157,7 @@ class PageInBrowserTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"swarm, Services", "services, 4 of 4", "service/harmful, Why 1 task waits", "node/w1, What would draining do?",
+  @CsvSource({"swarm, Services", "services, 4/4", "service/harmful, Why 1 task is pending", "node/w1, Preview drain",
       "networks, 10.0.1.0/24", "volumes, pending creation: no node has it", "names, Configs", "events, was deployed"})
   void everyPageFitsAPhoneAndTakesNamesForText(String path, String text) throws IOException {
     deploySome();
@@ -177,7 +177,7 @@ class PageInBrowserTest {
     deploySome();
     open("#/service/harmful");
     shows("insufficient resources on 2 nodes: m2 (0.5 of 1.5 CPUs left)", "non-zero exit (1)", "failed");
-    press("Show the log");
+    press("Show logs");
     shows("listening on port 80", "GET /cart 200", "<img src=x onerror=alert(1)>");
     browser.picture(PICTURES.resolve("service.png"), true);
   }
@@ -211,7 +211,7 @@ class PageInBrowserTest {
     open("#/service/harmful");
     shows("image shop:2", "paused: task t9: <b>1</b>");
     browser.picture(PICTURES.resolve("versions.png"), true);
-    press("Go back to it");
+    browser.evaluate("[...document.querySelectorAll('td button')].find(one => one.textContent === 'Roll back').click()");
     await().atMost(PATIENCE).untilAsserted(() ->
         assertThat(manager.serviceUpdates()).extracting(UpdateServiceRequest::getRollbackTo).containsExactly(1L));
   }
@@ -223,10 +223,10 @@ class PageInBrowserTest {
     manager.put(TestObjects.node("m1", NodeRole.MANAGER), rejected,
         TestObjects.failed("r1", rejected, 1, "m1", LONG_ERROR, 1200));
     open("");
-    shows("1 thing needs a look", "0 of 1 run; the last failure: starting container failed", "(20 min ago)");
+    shows("1 problem", "0 of 1 run; the last failure: starting container failed", "(20 min ago)");
     open("#/service/rejected");
-    shows("0 of 1 run", "shop_rejected.1", "20 min", "failed");
-    assertThat(browser.text()).doesNotContain("No task of it has ended");
+    shows("0/1 running", "shop_rejected.1", "20 min", "failed");
+    assertThat(browser.text()).doesNotContain("No past tasks");
     int narrowest = browser.evaluate("Math.min(...[...document.querySelectorAll('th')].filter(head => head.offsetWidth > 0)"
         + ".map(head => head.offsetWidth))").asInt();
     assertThat(narrowest).as("the narrowest column of %s", PICTURES.resolve("rejected.png")).isGreaterThanOrEqualTo(90);
@@ -235,7 +235,7 @@ class PageInBrowserTest {
     manager.put(begun.toBuilder().setStatus(begun.getStatus().toBuilder()
         .setTimestamp(Timestamp.newBuilder().setSeconds(Instant.now().getEpochSecond()))).build());
     open("");
-    shows("1 service starts");
+    shows("1 service starting");
   }
 
   @Test
@@ -251,12 +251,12 @@ class PageInBrowserTest {
   void theEffectOfDrainingIsShownFirst() throws IOException {
     deploySome();
     open("#/node/w1");
-    shows("takes tasks");
-    press("What would draining do?");
-    shows("1 task would wait", "1 task moves to m2", "Drain now");
+    shows("worker, active");
+    press("Preview drain");
+    shows("1 task would be pending", "1 task moves to m2", "Drain now");
     browser.picture(PICTURES.resolve("node.png"), true);
     press("Drain now");
-    shows("drained", "Take tasks again");
+    shows("drained", "Activate");
   }
 
   @Test
@@ -271,7 +271,7 @@ class PageInBrowserTest {
       browser.press("Tab", TAB);
     }
     browser.press("Enter", ENTER);
-    shows("What would draining do?");
+    shows("Preview drain");
     assertThat(browser.evaluate("document.querySelector('h1').textContent").asText()).isEqualTo("w2");
   }
 
@@ -281,11 +281,11 @@ class PageInBrowserTest {
     open("");
     shows("w1");
     manager.goAway();
-    shows("The manager here does not answer", "w1");
+    shows("This manager is not responding", "w1");
     manager.comeBack();
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(browser.text()).doesNotContain("does not answer"));
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(browser.text()).doesNotContain("is not responding"));
     page.close();
-    shows("This page has had no news from swarmd on m1 since", "w1");
+    shows("Disconnected from swarmd on m1 since", "w1");
     browser.picture(PICTURES.resolve("lost.png"), false);
   }
 
