@@ -24,7 +24,7 @@ show_progress() {
   while :; do
     status=0
     IFS= read -r -t 1 piece || status=$?
-    # A read that runs out of time may have taken a part of a line.
+    # A read that times out may have taken a part of a line.
     line+=$piece
     [ $status = 0 ] || [ $status -gt 128 ] || return 0
     next=

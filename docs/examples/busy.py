@@ -6,7 +6,7 @@ import sys
 
 rounds = int(sys.argv[1])
 server = socket.create_server(("", 8080), backlog=16)
-# When the task is asked to end, it still answers the requests that wait.
+# When the task is asked to stop, it still answers pending requests.
 signal.signal(signal.SIGTERM, lambda *_: signal.alarm(2))
 signal.signal(signal.SIGALRM, lambda *_: sys.exit())
 while True:

@@ -40,7 +40,7 @@ groups:
       - alert: SwarmServiceRestarts
         expr: sum by (service) (increase(swarm_service_restarts_total[15m])) > 4
         annotations:
-          summary: "Tasks of {{ $labels.service }} end again and again. `docker service logs {{ $labels.service }}` may say why."
+          summary: "Tasks of {{ $labels.service }} exit repeatedly. `docker service logs {{ $labels.service }}` may say why."
 
       - alert: SwarmJobFails
         expr: sum by (service) (increase(swarm_service_failures_total[15m])) > 0 unless on (service) swarm_service_tasks_wanted

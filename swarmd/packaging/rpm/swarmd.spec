@@ -1,7 +1,7 @@
 Name: swarmd
 Version: %{release_of}
 Release: 1
-Summary: Docker's swarm mode, made anew in Java
+Summary: Container orchestrator compatible with Docker Swarm
 License: Apache-2.0
 Requires: bash, shadow-utils, util-linux, glibc >= 2.17, libstdc++
 Recommends: nftables
@@ -11,7 +11,7 @@ Suggests: (docker-ce or podman)
 # What it needs is told above, and libraries of its own Java are nobody else's.
 AutoReqProv: no
 
-# The start-up caches fit only the files they were made with: nothing is stripped or packed anew.
+# The start-up caches fit only the files they were created with: nothing is stripped or packed again.
 %global __os_install_post %{nil}
 %global _build_id_links none
 %global _binary_payload w12.zstdio

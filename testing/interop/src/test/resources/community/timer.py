@@ -1,4 +1,4 @@
-"""Runs a service anew each time it has ended, as timers for swarms do, and hears of it by events."""
+"""Runs a service again whenever an event reports its exit, like cron tools for Swarm."""
 import json
 import time
 import urllib.parse

@@ -1,4 +1,4 @@
-"""What the programs of this folder share: a client of the node at DOCKER_HOST, and objects that are removed again."""
+"""What the programs in this directory share: a client of the node at DOCKER_HOST, and objects that are removed again."""
 
 import os
 import time

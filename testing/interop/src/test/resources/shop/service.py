@@ -1,4 +1,4 @@
-"""What the shop's services share: an HTTP server that ends as one should, and the way to the store."""
+"""What the shop's services share: an HTTP server that stops gracefully, and a client of the store."""
 import os
 import signal
 import socket
@@ -18,7 +18,7 @@ class Server(ThreadingHTTPServer):
 
 
 def serve(answer, port=8080):
-    """Answers GET requests by answer(path, caller); asked to end, it first gives the answers it owes."""
+    """Answers GET requests by answer(path, caller); finishes pending requests before it stops."""
 
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self):

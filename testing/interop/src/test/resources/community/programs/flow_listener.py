@@ -46,6 +46,6 @@ while True:
             del told[id]
     except OSError as starting:
         print(repr(starting), flush=True)
-    # A service that does not run yet is looked at again; one that goes is heard of.
+    # A service that does not run yet is checked again; one that is removed is heard of.
     changed.wait(None if set(told) == set(wanted) else 1)
     changed.clear()

@@ -1,4 +1,4 @@
-# Docker Flow Proxy with its listener, as published; the network is made before.
+# Docker Flow Proxy with its listener, as published; the network is created before.
 version: "3"
 services:
   proxy:

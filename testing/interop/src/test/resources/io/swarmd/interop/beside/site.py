@@ -1,4 +1,4 @@
-"""A web application that ends at once on SIGTERM, and its clients."""
+"""A web application that exits immediately on SIGTERM, and its clients."""
 import base64, hashlib, http.client, http.server, json, os, signal, sys, threading, time
 
 
