@@ -32,6 +32,7 @@ import io.swarmd.csi.NodeStorage;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.node.DiskLabels;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.release.ProgramVersion;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.resource.GenericResources;
@@ -377,8 +378,6 @@ public final class Agent implements AutoCloseable {
 
     private static final Duration PAUSE = Duration.ofMinutes(5);
     private static final String NO_SPACE = "no space left on device";
-    /** Errors of tasks that did run begin with this. They do not count, because the task's own files may be on another disk. */
-    private static final String TASK_ERROR = "task: ";
 
     private final Environment environment;
     private volatile long until;
@@ -399,9 +398,11 @@ public final class Agent implements AutoCloseable {
       return !known;
     }
 
+    /** A task that did run does not count, because its own files may be on another disk. */
     private static boolean isSpaceFailure(TaskStatus status) {
       return (status.getState() == TaskState.REJECTED || status.getState() == TaskState.FAILED)
-          && !status.getErr().startsWith(TASK_ERROR) && status.getErr().toLowerCase(Locale.ROOT).contains(NO_SPACE);
+          && !ReasonCode.TASK_EXITED.isIn(status.getErr())
+          && status.getErr().toLowerCase(Locale.ROOT).contains(NO_SPACE);
     }
 
     private boolean isFull() {

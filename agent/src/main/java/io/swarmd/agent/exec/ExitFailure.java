@@ -1,6 +1,7 @@
 package io.swarmd.agent.exec;
 
 import io.swarmd.api.ContainerStatus;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.resource.Amounts;
 
 /** A task ended with an exit code other than zero (dispatch sheet, 5.6.1). */
@@ -11,11 +12,11 @@ public final class ExitFailure extends RuntimeException {
   private final transient ContainerStatus status;
 
   public ExitFailure(ContainerStatus status) {
-    this("task: non-zero exit (" + status.getExitCode() + ")", status);
+    this(ReasonCode.TASK_EXITED + "non-zero exit (" + status.getExitCode() + ")", status);
   }
 
   public ExitFailure(ContainerStatus status, String cause) {
-    this("task: non-zero exit (" + status.getExitCode() + "): " + cause, status);
+    this(ReasonCode.TASK_EXITED + "non-zero exit (" + status.getExitCode() + "): " + cause, status);
   }
 
   private ExitFailure(String message, ContainerStatus status) {

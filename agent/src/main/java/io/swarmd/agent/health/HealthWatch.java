@@ -1,7 +1,7 @@
 package io.swarmd.agent.health;
 
 import io.swarmd.agent.exec.Polling;
-import io.swarmd.model.task.ShownTask;
+import io.swarmd.model.reason.ReasonCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -69,7 +69,7 @@ public final class HealthWatch {
         }
         health = after(health, start);
         if (isWaitedFor(health) && health.failures() == check.retries()) {
-          waiting.orElseThrow().accept(ShownTask.NOT_HEALTHY_YET + health.failedProbes());
+          waiting.orElseThrow().accept(ReasonCode.NOT_HEALTHY_YET + health.failedProbes());
         }
       }
       unhealthy.complete(health.verdict());

@@ -8,7 +8,7 @@ import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.loop.FailureCause;
-import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.time.WireTime;
 import java.time.Instant;
 import java.util.Optional;
@@ -51,7 +51,7 @@ final class StatusRules {
 
   /** The status after a controller was created: a new task becomes accepted, others keep their state. */
   static TaskStatus resolved(TaskStatus before) {
-    if (before.getState() == TaskState.RUNNING && before.getMessage().equals(TaskStates.STOPPING_MESSAGE)) {
+    if (before.getState() == TaskState.RUNNING && ReasonCode.STOPPING_WITH_NODE.isIn(before.getMessage())) {
       // The daemon was killed before it stopped the task, which must get connections again.
       return before.toBuilder().setMessage(TaskRunner.Operation.START.message()).build();
     }

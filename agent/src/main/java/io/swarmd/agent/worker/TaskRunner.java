@@ -7,7 +7,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Timer;
-import io.swarmd.model.task.ShownTask;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.task.TaskStates;
 import java.time.Duration;
@@ -60,7 +60,7 @@ final class TaskRunner {
     if (closed || call.isEmpty()) {
       return;
     }
-    if (task.getStatus().getState() == TaskState.STARTING && text.startsWith(ShownTask.NOT_HEALTHY_YET)) {
+    if (task.getStatus().getState() == TaskState.STARTING && ReasonCode.NOT_HEALTHY_YET.isIn(text)) {
       settle(task.getStatus().toBuilder().setErr(text).build(), Optional.empty());
     } else if (task.getStatus().getState() == TaskState.STARTING) {
       // The controller may have found its container only now.
@@ -238,7 +238,7 @@ final class TaskRunner {
     TaskStatus before = task.getStatus();
     if (before.getState() == TaskState.RUNNING) {
       // The managers then take it out of its networks, and a task in networks waits for that.
-      settle(before.toBuilder().setMessage(TaskStates.STOPPING_MESSAGE).build(), Optional.empty());
+      settle(before.toBuilder().setMessage(ReasonCode.STOPPING_WITH_NODE.toString()).build(), Optional.empty());
     }
     return callSafely(Operation.SHUTDOWN).handleAsync((nothing, failure) -> {
       String error = failure == null ? "the node was stopped" : "the node was stopped: " + StatusRules.text(failure);

@@ -21,6 +21,7 @@ import io.swarmd.identity.token.ReturnToken;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.model.id.ObjectId;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreException;
 import io.swarmd.store.Table;
@@ -95,7 +96,7 @@ public final class NodeCertificateService extends NodeCAGrpc.NodeCAImplBase impl
       String nodeId = ReturnToken.verified(request.getToken(), request.getCsr().toByteArray(), roots, cluster.getId(),
           lateRenewal, environment.now());
       if (cluster.containsBlacklistedCertificates(nodeId)) {
-        throw new IdentityException("node " + nodeId + " was removed from swarm");
+        throw new IdentityException("node " + nodeId + ReasonCode.NODE_REMOVED);
       }
       renew(nodeId, request, call);
     } catch (IdentityException refused) {

@@ -21,6 +21,7 @@ import io.swarmd.api.VolumeSecret;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.image.RegistryLogin;
+import io.swarmd.model.release.InternalRecord;
 import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.TraefikLabels;
@@ -103,6 +104,10 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   public static final Index<Resource> HISTORY_BY_DEPENDENCY =
       new Index<>(Table.RESOURCE, "dependency", ServiceHistory::dependencies);
 
+  /** The one key of the indexes of internal records that cannot be parsed. */
+  public static final String UNREADABLE = "unreadable";
+  public static final Index<Resource> UNREADABLE_RESOURCE = new Index<>(Table.RESOURCE, UNREADABLE, Index::ifUnreadable);
+  public static final Index<Secret> UNREADABLE_SECRET = new Index<>(Table.SECRET, UNREADABLE, Index::ifUnreadable);
   /** The one key of {@link #NODE_BY_ROLE}. */
   public static final String MANAGERS = "managers";
   /** Nodes that are managers, or are about to be. Workers have no key. */
@@ -114,7 +119,7 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
       TASK_BY_SECRET, TASK_BY_CONFIG, TASK_BY_VOLUME, SERVICE_BY_NETWORK, SERVICE_BY_SECRET, SERVICE_BY_CONFIG,
       SERVICE_BY_DEPENDENCY, SERVICE_BY_START_ORDER, RESOURCE_BY_KIND, VOLUME_BY_NODE, VOLUME_BY_SECRET, FORMER_SECRET,
       FORMER_CONFIG, SECRET_BY_REGISTRY, SERVICE_BY_PORT, NODE_BY_ROLE, HISTORY_BY_DEPENDENCY, SERVICE_BY_ROUTE,
-      SERVICE_BY_BACKUP);
+      SERVICE_BY_BACKUP, UNREADABLE_RESOURCE, UNREADABLE_SECRET);
 
   /**
    * The key of a slot in {@link #TASK_BY_SLOT}: service and node, or service and slot number for slots that are not tied to a
@@ -153,6 +158,10 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
     List<PortConfig> asked = service.getSpec().getEndpoint().getPortsList();
     List<PortConfig> given = service.getEndpoint().getPortsList();
     return asked.isEmpty() && given.isEmpty() ? List.of() : portKeys(Stream.concat(asked.stream(), given.stream()).toList());
+  }
+
+  private static List<String> ifUnreadable(Message object) {
+    return InternalRecord.isUnreadable(object) ? List.of(UNREADABLE) : List.of();
   }
 
   private static List<String> unlessEmpty(String key) {

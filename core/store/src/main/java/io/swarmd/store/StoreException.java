@@ -1,5 +1,7 @@
 package io.swarmd.store;
 
+import io.swarmd.model.reason.ReasonCode;
+
 /** A transaction that was refused, or whose outcome is unknown. Clients match on the texts. */
 public final class StoreException extends RuntimeException {
 
@@ -8,11 +10,11 @@ public final class StoreException extends RuntimeException {
     EXISTS("object already exists"),
     NOT_FOUND("object does not exist"),
     NAME_CONFLICT("name conflicts with an existing object"),
-    OUT_OF_SEQUENCE("update out of sequence"),
+    OUT_OF_SEQUENCE(ReasonCode.OUT_OF_SEQUENCE.toString()),
     KIND_UNREGISTERED("object kind is unregistered"),
     EXTENSION_IMMUTABLE("extensions are immutable"),
     EXTENSION_IN_USE("cannot delete extension because objects of this type exist in the data store"),
-    TOO_LARGE("raft: raft message is too large and can't be sent"),
+    TOO_LARGE("raft: " + ReasonCode.TOO_LARGE + " and can't be sent"),
     /** A condition that the unit requires no longer holds. */
     REQUIREMENT("requirement no longer holds"),
     /** Nothing was written: too many writes are waiting already. */

@@ -1,8 +1,6 @@
 package io.swarmd.store;
 
 import com.google.protobuf.Message;
-import io.swarmd.api.Extension;
-import io.swarmd.api.Resource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -20,16 +18,6 @@ public record Unit(String key, List<Write> writes) {
 
   public static Unit of(String key, Write... writes) {
     return new Unit(key, List.of(writes));
-  }
-
-  /** The writes that store a resource. A new one needs the extension of its kind, which is created with the first. */
-  public static List<Write> storing(Resource resource, Extension kind, StoreView view) {
-    if (view.get(Table.RESOURCE, resource.getId()).isPresent()) {
-      return List.of(new Update<>(Table.RESOURCE, resource));
-    }
-    Write create = new Create<>(Table.RESOURCE, resource);
-    return view.get(Table.EXTENSION, kind.getId()).isPresent() ? List.of(create)
-        : List.of(new Create<>(Table.EXTENSION, kind), create);
   }
 
   /** One step of a unit. Each step names the version or condition it is based on. */

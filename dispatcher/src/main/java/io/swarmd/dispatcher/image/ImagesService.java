@@ -33,6 +33,7 @@ import io.swarmd.model.image.ImageName;
 import io.swarmd.model.image.PruneRecord;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -192,8 +193,12 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
 
   @Override
   public void listPruned(ListPrunedRequest request, StreamObserver<PrunedImages> answer) {
-    respond(answer, PrunedImages.newBuilder().addAllImages(PruneRecord.read(store.view().get(Table.RESOURCE, PruneRecord.ID)))
-        .build(), null);
+    try {
+      respond(answer, PrunedImages.newBuilder().addAllImages(PruneRecord.read(store.view().get(Table.RESOURCE, PruneRecord.ID)))
+          .build(), null);
+    } catch (UnreadableRecordException unreadable) {
+      answer.onError(Status.FAILED_PRECONDITION.withDescription(unreadable.getMessage()).asRuntimeException());
+    }
   }
 
   /** Returns the images that went, or an error. */

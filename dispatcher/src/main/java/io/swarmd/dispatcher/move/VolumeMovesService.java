@@ -21,6 +21,7 @@ import io.swarmd.dispatcher.image.OwnTask;
 import io.swarmd.identity.Caller;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.sticky.DataHome;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.SlotVolumes;
@@ -54,7 +55,8 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
       // Not UNAVAILABLE, because the reader would then avoid this manager.
       nodes.stream(OpenConnection.newBuilder().setNodeId(task.getCopyFromNodeId()).setVolume(call).build(),
           (ServerCallStreamObserver<ImageBytes>) answer, failure -> Status.FAILED_PRECONDITION.withDescription(
-              "node " + call.getNodeName() + ": " + Objects.requireNonNullElse(failure.getDescription(), failure.getCode())))
+              ReasonCode.SOURCE_NODE_FAILED + call.getNodeName() + ": "
+                  + Objects.requireNonNullElse(failure.getDescription(), failure.getCode())))
           .start();
     } catch (StatusRuntimeException refused) {
       answer.onError(refused);

@@ -17,6 +17,7 @@ import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.port.HostAddresses;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.route.Door;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.task.TaskStates;
@@ -51,7 +52,7 @@ record AttachedTask(
       return Optional.empty();
     }
     boolean runs = task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task)
-        && !task.getStatus().getMessage().equals(TaskStates.STOPPING_MESSAGE);
+        && !ReasonCode.STOPPING_WITH_NODE.isIn(task.getStatus().getMessage());
     Standby standby = runs ? sets.standby(task) : Standby.NONE;
     boolean serving = runs && standby == Standby.NONE;
     boolean onEngine = NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE;

@@ -5,6 +5,7 @@ import io.swarmd.api.v1.DoorCertificate;
 import io.swarmd.api.v1.DoorConfig;
 import io.swarmd.api.v1.DoorRoute;
 import io.swarmd.api.v1.NetworkChange;
+import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.route.Door;
 import io.swarmd.model.route.DoorSecrets;
 import io.swarmd.model.route.Route;
@@ -55,12 +56,17 @@ final class DoorItems {
     }
   }
 
+  /** While the settings are unreadable, the published items stay as they are. */
   void replace(StoreView view) {
-    RouteTable table = RouteTable.of(view);
+    UnreadableRecordException.skipping(() -> RouteTable.of(view)).ifPresent(table -> replace(table, view));
+  }
+
+  private void replace(RouteTable table, StoreView view) {
     certificates = table.certificates();
     List<NetworkChange> items = new ArrayList<>();
     items.add(NetworkChange.newBuilder().setDoor(DoorConfig.newBuilder()
-        .setThumbprint(DoorSecrets.keys(view.get(Table.SECRET, DoorSecrets.KEYS)).getThumbprint())
+        .setThumbprint(UnreadableRecordException
+            .skipping(() -> DoorSecrets.keys(view.get(Table.SECRET, DoorSecrets.KEYS)).getThumbprint()).orElse(""))
         .addAllTrustedProxies(table.settings().getTrustedProxiesList()).setHttpsPort(Door.ports(table.settings()).getLast()))
         .build());
     table.served().forEach(entry -> route(entry, table).ifPresent(items::add));
@@ -92,7 +98,8 @@ final class DoorItems {
   }
 
   private static Optional<NetworkChange> ordered(String host, StoreView view) {
-    return Optional.of(DoorSecrets.certificate(view.get(Table.SECRET, DoorSecrets.idOf(host))).getIssued().getPem())
+    return UnreadableRecordException
+        .skipping(() -> DoorSecrets.certificate(view.get(Table.SECRET, DoorSecrets.idOf(host))).getIssued().getPem())
         .filter(pem -> !pem.isEmpty()).map(pem -> certificate(host, pem, true));
   }
 

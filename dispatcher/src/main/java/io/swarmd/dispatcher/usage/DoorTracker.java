@@ -6,8 +6,8 @@ import io.swarmd.api.v1.RouteCounters;
 import io.swarmd.api.v1.RouteRates;
 import io.swarmd.api.v1.RouteStatus;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.rollout.RequestCounts.Counts;
-import io.swarmd.model.route.Door;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -115,7 +115,7 @@ public final class DoorTracker {
     for (Report door : reports) {
       RouteCounters counters = door.routes().get(route.getName());
       if (counters != null && status.getProblem().isEmpty()
-          && !(answered && counters.getProblem().startsWith(Door.CLOSED_PORT))) {
+          && !(answered && ReasonCode.ROUTE_PORT_CLOSED.isIn(counters.getProblem()))) {
         status.setProblem(counters.getProblem());
       }
       if (counters != null && !door.intervals().isEmpty()) {

@@ -17,7 +17,7 @@ import io.swarmd.api.v1.NetworkService;
 import io.swarmd.api.v1.TunnelEnd;
 import io.swarmd.dispatcher.network.PublishedServices.ServiceItems;
 import io.swarmd.model.node.NetworkLabels;
-import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.reason.ReasonCode;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -75,7 +75,7 @@ class ItemsTest {
   @Test
   void aTaskThatStopsWithItsNodeDoesNotServe() {
     Task.Builder task = task(TaskState.RUNNING);
-    task.getStatusBuilder().setMessage(TaskStates.STOPPING_MESSAGE);
+    task.getStatusBuilder().setMessage(ReasonCode.STOPPING_WITH_NODE.toString());
     assertThat(endpoint(task).getServing()).isFalse();
   }
 

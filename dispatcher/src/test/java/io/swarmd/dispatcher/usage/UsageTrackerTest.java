@@ -23,8 +23,8 @@ import io.swarmd.api.v1.User;
 import io.swarmd.dispatcher.Samples;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.rollout.RequestCounts.Counts;
-import io.swarmd.model.route.Door;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.StoreFixture;
 import java.time.Duration;
@@ -223,9 +223,9 @@ class UsageTrackerTest {
     RouteStatus route = RouteStatus.newBuilder().setName("shop.test").build();
     RouteCounters.Builder counted = RouteCounters.newBuilder().setName("shop.test");
     tracker.doors().take("door1",
-        DoorCounters.newBuilder().addRoutes(counted.clone().setProblem(Door.CLOSED_PORT + 80)).build(), 1);
+        DoorCounters.newBuilder().addRoutes(counted.clone().setProblem(ReasonCode.ROUTE_PORT_CLOSED + "80")).build(), 1);
     tracker.doors().take("door2", DoorCounters.newBuilder().addRoutes(counted).build(), 1);
-    assertThat(tracker.doors().addTo(route).getProblem()).isEqualTo(Door.CLOSED_PORT + 80);
+    assertThat(tracker.doors().addTo(route).getProblem()).isEqualTo(ReasonCode.ROUTE_PORT_CLOSED + "80");
 
     tracker.doors().take("door2", DoorCounters.newBuilder().addRoutes(counted.setAnswered(true)).build(), 2);
 

@@ -5,6 +5,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.Team;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.scheduler.filter.Filters;
 import io.swarmd.scheduler.filter.ReadyFilter;
@@ -98,6 +99,6 @@ public sealed interface Destination {
 
   /** The node comes early, as the docker command line shows 30 characters. */
   static String waitsFor(String node, String because, String why) {
-    return "waits for " + node + ", which " + because + ": " + why;
+    return ReasonCode.WAITING + " for " + node + ", which " + because + ": " + why;
   }
 }

@@ -8,6 +8,7 @@ import io.swarmd.api.Task;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.sticky.DataHome;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.SlotVolumes;
@@ -16,6 +17,7 @@ import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
+import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
@@ -83,6 +85,12 @@ final class TaskData {
   }
 
   Destination destination() {
+    // Without its record, the task could start on empty or half-restored data.
+    Optional<String> unreadable = view.find(Index.UNREADABLE_RESOURCE, Index.UNREADABLE).stream().map(Resource::getId)
+        .filter(id -> dependencies().contains(id)).findFirst();
+    if (unreadable.isPresent()) {
+      return new Destination.Absent("", UnreadableRecordException.message(unreadable.get()));
+    }
     return Homes.mountedBy(task).stream().flatMap(name -> view.get(Table.RESOURCE, VolumeBackup.id(name)).stream())
         .flatMap(resource -> VolumeBackup.of(resource).stream())
         .filter(state -> VolumeBackup.holdsTasks(state.getRun())).findFirst()
@@ -210,7 +218,7 @@ final class TaskData {
           ? home.on(chosen)
           : (home.isForgotten() ? home.on(source.get()).movingTo(chosen.getId()) : home).carriedBy(task.getId());
       if (!placed.equals(home)) {
-        writes.addAll(Unit.storing(placed.resource(view.get(Table.RESOURCE, home.id())), VolumeHome.EXTENSION, view));
+        writes.addAll(Records.putting(view, Table.RESOURCE, placed.resource(view.get(Table.RESOURCE, home.id()))));
       }
     }
     if (mode != Sticky.OFF) {
@@ -218,7 +226,7 @@ final class TaskData {
           .orElseGet(() -> SlotHome.on(source.orElse(chosen), task.getServiceId(), task.getSlot()));
       Optional<Resource> stored = view.get(Table.RESOURCE, home.id());
       if (!SlotHome.nodeWithData(stored).equals(Optional.of(home.nodeId()))) {
-        writes.addAll(Unit.storing(home.resource(stored), SlotHome.EXTENSION, view));
+        writes.addAll(Records.putting(view, Table.RESOURCE, home.resource(stored)));
       }
     }
     return writes;

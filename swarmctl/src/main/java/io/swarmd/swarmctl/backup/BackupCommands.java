@@ -9,6 +9,7 @@ import io.swarmd.api.v1.ListedTarget;
 import io.swarmd.api.v1.RemoveBackupTargetRequest;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.TargetSecrets;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.release.Need;
 import io.swarmd.model.text.PastedText;
 import io.swarmd.swarmctl.command.ArgumentRule;
@@ -97,7 +98,8 @@ public final class BackupCommands {
         .setSecretAccessKey(PastedText.trimmed(keys.getOrDefault(SECRET_KEY, "")))
         .setRegion(PastedText.trimmed(keys.getOrDefault(REGION, ""))).build();
     TargetSecrets.validate(target).ifPresent(problem -> {
-      throw new UsageException(problem + (problem.endsWith("missing") ? ": set that variable, or use " + KEYS.name() : ""));
+      throw new UsageException(
+          problem + (ReasonCode.KEY_MISSING.isIn(problem) ? ": set that variable, or use " + KEYS.name() : ""));
     });
     // Fails here if no manager answers, before a password has to be kept.
     boolean hasOthers = !targets(in).isEmpty();

@@ -1,6 +1,7 @@
 package io.swarmd.swarmctl.command;
 
 import io.grpc.Status;
+import io.swarmd.model.reason.ReasonCode;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -10,7 +11,7 @@ public final class FailureReason {
 
   /** Advice for error texts without any. Managers of Docker use the same texts. */
   private static final Map<String, String> ADVICE = Map.of(
-      "update out of sequence", "somebody changed it at the same time; look at it again, then repeat your change",
+      ReasonCode.OUT_OF_SEQUENCE.toString(), "somebody changed it at the same time; look at it again, then repeat your change",
       "name conflicts with an existing object", "choose another name, or remove what has it",
       "attempting to demote the last manager of the swarm", "promote another node first",
       "can't remove member from the raft: this would result in a loss of quorum", "start the managers that are down first",

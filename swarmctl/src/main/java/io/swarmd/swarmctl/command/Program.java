@@ -1,6 +1,7 @@
 package io.swarmd.swarmctl.command;
 
 import io.grpc.StatusRuntimeException;
+import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.text.ClosestWord;
 import io.swarmd.model.text.PastedText;
 import io.swarmd.model.text.VisibleText;
@@ -57,7 +58,7 @@ public final class Program {
       return ended.exitCode();
     } catch (UsageException wrong) {
       return fail(wrong.getMessage(), wrong.hint(), Help.usage(line.place()));
-    } catch (CommandException failed) {
+    } catch (CommandException | UnreadableRecordException failed) {
       return fail(failed.getMessage(), "", "");
     } catch (StatusRuntimeException refused) {
       return fail(FailureReason.of(refused.getStatus()), "", "");

@@ -6,6 +6,7 @@ import io.swarmd.api.v1.ListRoutesRequest;
 import io.swarmd.api.v1.ListRoutesResponse;
 import io.swarmd.api.v1.RetryCertificateRequest;
 import io.swarmd.api.v1.RouteStatus;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.release.Need;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.route.Door;
@@ -78,7 +79,7 @@ public final class RouteCommands {
       in.out().println();
     }
     for (RouteStatus route : failing) {
-      boolean isOfOrder = route.hasNextTry() && route.getProblem().contains("certificate");
+      boolean isOfOrder = route.hasNextTry() && ReasonCode.CERTIFICATE.isIn(route.getProblem());
       in.out().println(VisibleText.value((route.getTarget().isEmpty() ? route.getServiceName() : route.getName()) + ": "
           + route.getProblem() + (isOfOrder ? "; next try at " + moment(route.getNextTry()) : "")));
     }

@@ -3,6 +3,8 @@ package io.swarmd.swarmctl.service;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.ScheduledCommand;
+import io.swarmd.model.record.UnreadableRecordException;
+import io.swarmd.model.release.InternalRecord;
 import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.ExecRuns;
@@ -35,6 +37,10 @@ final class ExecJobTable {
       List<ExecJob> jobs = ExecJob.of(service.getSpec());
       Optional<Resource> stored =
           jobs.isEmpty() ? Optional.empty() : VersionCommands.stored(in, ExecRuns.resourceId(service.getId()));
+      if (stored.filter(InternalRecord::isUnreadable).isPresent()) {
+        in.warn(List.of(UnreadableRecordException.message(stored.get().getId())));
+        continue;
+      }
       for (ExecJob job : jobs) {
         any = true;
         ScheduledCommand last = ExecRuns.of(job.name(), stored);

@@ -12,6 +12,7 @@ import io.swarmd.compose.project.FileObject;
 import io.swarmd.compose.project.Project;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.files.SentName;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.FailureReason;
 import io.swarmd.swarmctl.command.Invocation;
@@ -119,8 +120,9 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
     // Managers of earlier releases neither remove services in a test nor free their ports.
     boolean knowsPorts = answer.getFreesPorts() || stored.services.isEmpty();
     List<TestedObject> refused = answer.getObjectsList().stream().filter(object -> !object.getRefusal().isEmpty())
-        .filter(object -> knowsPorts || !object.getRefusal().contains("is already in use"))
-        .filter(object -> answer.getFreesPorts() || removed.isEmpty() || !object.getRefusal().contains("quota")).toList();
+        .filter(object -> knowsPorts || !ReasonCode.PORT_IN_USE.isIn(object.getRefusal()))
+        .filter(object -> answer.getFreesPorts() || removed.isEmpty() || !ReasonCode.OVER_QUOTA.isIn(object.getRefusal()))
+        .toList();
     refused.stream().filter(object -> refused.stream().noneMatch(cause -> follows(object, cause))).forEach(this::refuse);
     return answer.getObjectsList().stream().filter(TestedObject::getSameData).map(TestedObject::getName)
         .collect(Collectors.toSet());
@@ -128,7 +130,8 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
 
   /** Whether a service only misses an object that has a refusal of its own. */
   private static boolean follows(TestedObject service, TestedObject cause) {
-    return service.getRefusal().startsWith("not found") && service.getRefusal().contains(cause.getKind() + " " + cause.getName());
+    return ReasonCode.DEPENDENCY_MISSING.isIn(service.getRefusal())
+        && service.getRefusal().contains(cause.getKind() + " " + cause.getName());
   }
 
   /** Managers see the labels of a local volume on each service that mounts it. */

@@ -25,6 +25,7 @@ import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.v1.CountSource;
 import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.label.LabelWarnings;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.Schedule;
@@ -141,7 +142,7 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
             .setServiceVersion(service.getMeta().getVersion()).setSpec(withLogin(StoredStack.kept(spec, service.getSpec())))
             .setCountSource(countSource(spec)).setCheckCluster(!isAdvisedLast(spec)).build());
       } catch (StatusRuntimeException refused) {
-        if (tries == TRIES || !says(refused, "update out of sequence")) {
+        if (tries == TRIES || !ReasonCode.OUT_OF_SEQUENCE.isIn(refused.getMessage())) {
           throw refused;
         }
         service = in.control().getService(GetServiceRequest.newBuilder().setServiceId(seen.getId()).build()).getService();
@@ -155,16 +156,12 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
       try {
         return call.get();
       } catch (StatusRuntimeException refused) {
-        if (tries == TRIES || !says(refused, "is already in use")) {
+        if (tries == TRIES || !ReasonCode.PORT_IN_USE.isIn(refused.getMessage())) {
           throw refused;
         }
         in.sleep(PAUSE);
       }
     }
-  }
-
-  private static boolean says(StatusRuntimeException refused, String words) {
-    return String.valueOf(refused.getStatus().getDescription()).contains(words);
   }
 
   private List<String> ofOlderLeader(Service service) {

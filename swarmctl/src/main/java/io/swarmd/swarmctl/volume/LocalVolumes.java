@@ -7,6 +7,7 @@ import io.swarmd.api.v1.ListLocalVolumesResponse;
 import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.api.v1.VolumeUser;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.swarmctl.command.Invocation;
@@ -27,7 +28,7 @@ public final class LocalVolumes {
     } catch (StatusRuntimeException refused) {
       // An earlier manager takes every method that it does not know as one for admins.
       if (refused.getStatus().getCode() == Status.Code.UNIMPLEMENTED
-          || String.valueOf(refused.getStatus().getDescription()).endsWith("ListLocalVolumes: that is for admins")) {
+          || ReasonCode.LOCAL_VOLUMES_UNKNOWN.isIn(refused.getMessage())) {
         return Optional.empty();
       }
       throw refused;

@@ -1,7 +1,6 @@
 package io.swarmd.alerts;
 
 import io.grpc.stub.StreamObserver;
-import io.swarmd.api.Secret;
 import io.swarmd.api.v1.GetWebhookRequest;
 import io.swarmd.api.v1.GetWebhookResponse;
 import io.swarmd.api.v1.ListHiddenProblemsRequest;
@@ -21,6 +20,7 @@ import io.swarmd.model.certificate.CertificateText;
 import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.text.VisibleText;
+import io.swarmd.store.Records;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -29,7 +29,6 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The calls for problems and the webhook. No call returns the webhook's URL, and no error repeats it. */
 public final class ProblemsService extends ProblemsGrpc.ProblemsImplBase {
@@ -56,7 +55,7 @@ public final class ProblemsService extends ProblemsGrpc.ProblemsImplBase {
   @Override
   public void listHiddenProblems(ListHiddenProblemsRequest request, StreamObserver<ListHiddenProblemsResponse> observer) {
     calls.read(observer, () -> visible -> ListHiddenProblemsResponse.newBuilder().addAllProblems(
-        features.stream().flatMap(feature -> feature.problems(store.view(), visible, environment.now())).toList()).build());
+        AlertsFeature.findProblems(features, store.view(), visible, environment.now())).build());
   }
 
   @Override
@@ -67,9 +66,7 @@ public final class ProblemsService extends ProblemsGrpc.ProblemsImplBase {
       }
       WebhookSettings settings = checked(request.getSettings());
       return tx -> {
-        Optional<Secret> stored = tx.get(Table.SECRET, Webhook.SETTINGS);
-        Secret next = InternalSecrets.with(Webhook.SETTINGS, settings, stored);
-        var _ = stored.isPresent() ? tx.update(Table.SECRET, next) : tx.create(Table.SECRET, next);
+        Records.put(tx, Table.SECRET, InternalSecrets.with(Webhook.SETTINGS, settings, tx.get(Table.SECRET, Webhook.SETTINGS)));
         return SetWebhookResponse.getDefaultInstance();
       };
     });
@@ -77,8 +74,8 @@ public final class ProblemsService extends ProblemsGrpc.ProblemsImplBase {
 
   private static SetWebhookResponse remove(Transaction tx) {
     var _ = required(tx);
-    Stream.of(Webhook.SETTINGS, Webhook.STATE).filter(id -> tx.get(Table.SECRET, id).isPresent())
-        .forEach(id -> tx.delete(Table.SECRET, id));
+    Records.delete(tx, Table.SECRET, Webhook.SETTINGS);
+    Records.delete(tx, Table.SECRET, Webhook.STATE);
     return SetWebhookResponse.getDefaultInstance();
   }
 

@@ -15,12 +15,14 @@ import io.swarmd.model.node.NodeName;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.problem.ServiceProblems;
 import io.swarmd.model.problem.Webhook;
+import io.swarmd.model.release.InternalRecord;
 import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
+import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
@@ -123,7 +125,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
     delivery.resetBackoff();
     if (isOn(view)) {
       // A new leader needs a while to see again what the last one saw.
-      Webhook.state(view.get(Table.SECRET, Webhook.STATE)).getOpenList()
+      Webhook.state(view.get(Table.SECRET, Webhook.STATE).filter(stored -> !InternalRecord.isUnreadable(stored))).getOpenList()
           .forEach(open -> seen.put(open.getId(), new Seen(open, now, Optional.of(now))));
       view.all(Table.NODE).forEach(node -> enqueue(new Key(Subject.NODE, node.getId())));
       view.all(Table.SERVICE).forEach(service -> enqueue(new Key(Subject.SERVICE, service.getId())));
@@ -178,7 +180,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
   }
 
   private List<Problem> ofSwarm(StoreView view, Instant now) {
-    List<Problem> all = new ArrayList<>(features.stream().flatMap(feature -> feature.problems(view, view, now)).toList());
+    List<Problem> all = new ArrayList<>(AlertsFeature.findProblems(features, view, view, now));
     List<ManagerGroup.Member> members = managers.members();
     ProblemRules.ofManagers(members.size(), members.stream().filter(member -> !member.reachable())
         .flatMap(member -> view.get(Table.NODE, member.nodeId()).stream()).toList()).ifPresent(all::add);
@@ -218,9 +220,9 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
     WebhookState before = Webhook.state(stored);
     WebhookState after = withNotices(withAnswer(before, now), now);
     if (!after.equals(before)) {
-      Secret next = InternalSecrets.with(Webhook.STATE, after, stored);
-      write(MESSAGES, Unit.of(Webhook.STATE, new Unit.Require("a webhook is set", WebhookLoop::isOn),
-          stored.isPresent() ? new Unit.Update<>(Table.SECRET, next) : new Unit.Create<>(Table.SECRET, next)));
+      List<Unit.Write> writes = new ArrayList<>(List.of(new Unit.Require("a webhook is set", WebhookLoop::isOn)));
+      writes.addAll(Records.putting(view, Table.SECRET, InternalSecrets.with(Webhook.STATE, after, stored)));
+      write(MESSAGES, new Unit(Webhook.STATE, writes));
       return;
     }
     answer = Optional.empty();

@@ -22,6 +22,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.problem.ProblemRules;
+import io.swarmd.model.release.InternalRecord;
 import io.swarmd.model.release.Release;
 import io.swarmd.restic.Restic;
 import io.swarmd.store.Store;
@@ -89,7 +90,8 @@ public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<
 
   /** Only admins see the record. Ids have a blank, which the name of no volume has. */
   private static Stream<Problem> ofSwarmBackups(StoreView visible, Instant now) {
-    return SwarmBackupRecord.read(visible.get(Table.RESOURCE, SwarmBackupRecord.ID)).getPlacesList().stream()
+    return SwarmBackupRecord.read(visible.get(Table.RESOURCE, SwarmBackupRecord.ID)
+            .filter(stored -> !InternalRecord.isUnreadable(stored))).getPlacesList().stream()
         .flatMap(place -> SwarmBackupRecord.problem(place, now)
             .map(text -> ProblemRules.of("backup", "swarm " + SwarmBackupRecord.id(place), "the swarm", text).build()).stream());
   }

@@ -11,6 +11,7 @@ import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeSpec.Availability;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.RemoveServiceRequest;
+import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
@@ -124,6 +125,18 @@ class LocalVolumesTest {
 
   private void as(String name) {
     control.user = User.newBuilder().setName(name).setWay(User.Way.CERTIFICATE).build();
+  }
+
+  @Test
+  void unreadableHomeIsReplacedByAUserButNotByADeploy() {
+    set("db", "a");
+    Resource.Builder damaged = control.store.get(Table.RESOURCE, VolumeHome.id("db")).toBuilder();
+    damaged.getAnnotationsBuilder().clearLabels();
+    control.store.commit(damaged.build());
+
+    assertThatThrownBy(() -> create(HomeGroup.newBuilder().addNames("db"))).hasMessageContaining(VolumeHome.id("db"));
+    set("db", "a");
+    assertThat(home("db").map(VolumeHome::nodeId)).contains("a");
   }
 
   @Test

@@ -270,8 +270,9 @@ class SecretCallsTest {
     String notFound = "secret " + id + " not found";
 
     assertThatThrownBy(() -> user("web", own)).hasMessage("INVALID_ARGUMENT: secret not found: swarmd-backup-target/attic");
-    control.refused(Code.NOT_FOUND, notFound, stub -> stub.updateSecret(update(own, own.getSpec().toBuilder())));
-    removalRefused(Code.NOT_FOUND, notFound, id);
+    String internal = id + " is a backup target: use 'swarmctl backup target rm'";
+    control.refused(Code.FAILED_PRECONDITION, internal, stub -> stub.updateSecret(update(own, own.getSpec().toBuilder())));
+    removalRefused(Code.FAILED_PRECONDITION, internal, id);
     assertThatThrownBy(() -> get(id)).hasMessage("NOT_FOUND: " + notFound);
     assertThat(stored(id)).isEqualTo(own);
   }

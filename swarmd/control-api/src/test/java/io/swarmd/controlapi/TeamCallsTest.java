@@ -357,7 +357,8 @@ class TeamCallsTest {
         UpdateResourceRequest.newBuilder().setResourceId(next.getId()).setAnnotations(next.getAnnotations())
             .setResourceVersion(control.store.get(Table.RESOURCE, next.getId()).getMeta().getVersion()).build()));
 
-    refused("history of a service", () -> write.apply("alice", control.store.get(Table.RESOURCE, shop.getId())));
+    assertThatThrownBy(() -> write.apply("alice", control.store.get(Table.RESOURCE, shop.getId())))
+        .hasMessageContaining("is the history of a service");
     refused("may not change resource",
         () -> write.apply("alice", new SlotHome(shop.getId(), 1, "m1", "m1").resource(Optional.empty())));
     Resource forgotten = home.forgotten().resource(Optional.empty());

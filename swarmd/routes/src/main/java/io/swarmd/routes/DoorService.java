@@ -12,6 +12,7 @@ import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.update.SpecChange;
 import io.swarmd.store.Change;
 import io.swarmd.store.Interest;
+import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
@@ -88,13 +89,12 @@ public final class DoorService extends Reconciler<String> {
   private static List<Unit.Write> removal(Service door, DoorSettings settings, StoreView view) {
     List<Unit.Write> writes = new ArrayList<>();
     writes.add(new Unit.Delete<>(Table.SERVICE, door.getId(), Table.SERVICE.version(door)));
-    view.get(Table.RESOURCE, door.getId()).ifPresent(history ->
-        writes.add(new Unit.Delete<>(Table.RESOURCE, history.getId(), Table.RESOURCE.version(history))));
+    writes.addAll(Records.deleting(view, Table.RESOURCE, door.getId()));
     Placement placement = door.getSpec().getTask().getPlacement();
     if (!placement.equals(Door.spec(settings).getTask().getPlacement())) {
       Optional<Secret> stored = view.get(Table.SECRET, DoorSecrets.SETTINGS);
       Secret kept = InternalSecrets.with(DoorSecrets.SETTINGS, settings.toBuilder().setPlacement(placement).build(), stored);
-      writes.add(stored.isPresent() ? new Unit.Update<>(Table.SECRET, kept) : new Unit.Create<>(Table.SECRET, kept));
+      writes.addAll(Records.putting(view, Table.SECRET, kept));
     }
     return writes;
   }

@@ -1,6 +1,7 @@
 package io.swarmd.routes;
 
 import io.swarmd.api.Node;
+import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
@@ -10,6 +11,9 @@ import io.swarmd.api.v1.RouteStatus;
 import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.record.UnreadableRecordException;
+import io.swarmd.model.release.InternalRecord;
 import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.route.Door;
 import io.swarmd.model.route.DoorSecrets;
@@ -36,12 +40,6 @@ import java.util.stream.Stream;
 /** Says for each route whether it works. A problem is followed by what to do (docs/reference/routes.md, 6). Pure. */
 public final class RouteHealth {
 
-  /** Begins the problem of a route that doors do not have. */
-  public static final String NOT_SERVED = "not served: ";
-
-  /** Begins the problem of a route whose service has no task. */
-  public static final String NO_TASK = "no task runs: ";
-
   /** Nobody renews a user's own certificate. */
   private static final Duration WARNING_BEFORE_END = Duration.ofDays(14);
 
@@ -61,6 +59,10 @@ public final class RouteHealth {
 
   /** Warnings for the deploy of a service. */
   public static Stream<String> advice(Service service, StoreView view) {
+    return UnreadableRecordException.skipping(() -> findWarnings(service, view)).orElseGet(Stream::empty);
+  }
+
+  private static Stream<String> findWarnings(Service service, StoreView view) {
     List<Route> routes = Route.of(service.getSpec().getAnnotations());
     if (routes.isEmpty()) {
       return Stream.empty();
@@ -93,7 +95,8 @@ public final class RouteHealth {
             + "\""));
     List<RouteStatus> all = new ArrayList<>();
     table.entries().forEach(entry -> all.add(status(entry, ofDoors)));
-    table.unreadable().forEach((service, why) -> all.add(of(service).setName("-").setProblem(NOT_SERVED + why).build()));
+    table.unreadable().forEach((service, why) ->
+        all.add(of(service).setName("-").setProblem(ReasonCode.ROUTE_NOT_SERVED + why).build()));
     all.sort(Comparator.comparing(RouteStatus::getName).thenComparing(RouteStatus::getServiceName));
     return all;
   }
@@ -121,7 +124,7 @@ public final class RouteHealth {
     RouteStatus.Builder status = of(entry.service()).setName(route.name())
         .setTarget(route.redirect().isEmpty() ? "port " + entry.port() : "redirect to " + route.redirect());
     if (!entry.problem().isEmpty()) {
-      return status.setProblem(NOT_SERVED + entry.problem()).build();
+      return status.setProblem(ReasonCode.ROUTE_NOT_SERVED + entry.problem()).build();
     }
     Optional<String> ofTasks = route.redirect().isEmpty() ? addTasks(entry, status) : Optional.empty();
     Optional<String> ofCertificate = route.plain() ? Optional.empty() : certificates.get(route.host()).isEmpty()
@@ -135,7 +138,7 @@ public final class RouteHealth {
         .filter(task -> task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task) && isOnLiveNode(task)
             && TaskRole.of(service, task).getsTraffic()).count());
     if (status.getTasks() == 0) {
-      return Optional.of(NO_TASK + "see \"docker service ps " + status.getServiceName() + "\"");
+      return Optional.of(ReasonCode.ROUTE_WITHOUT_TASK + "see \"docker service ps " + status.getServiceName() + "\"");
     }
     String networkId = entry.networkIds().getFirst();
     return doors.stream().filter(this::isOpen).allMatch(door -> door.getNetworksList().stream()
@@ -157,7 +160,11 @@ public final class RouteHealth {
   }
 
   private Optional<String> addOrdered(String host, RouteStatus.Builder status) {
-    HostCertificate stored = DoorSecrets.certificate(view.get(Table.SECRET, DoorSecrets.idOf(host)));
+    Optional<Secret> secret = view.get(Table.SECRET, DoorSecrets.idOf(host));
+    if (secret.filter(InternalRecord::isUnreadable).isPresent()) {
+      return Optional.of(UnreadableRecordException.message(DoorSecrets.idOf(host)));
+    }
+    HostCertificate stored = DoorSecrets.certificate(secret);
     if (!stored.hasIssued()) {
       return Optional.of("no certificate yet");
     }
@@ -170,8 +177,8 @@ public final class RouteHealth {
     if (stored.hasNextTry() || (!isLocal && stored.getError().isEmpty())) {
       status.setNextTry(stored.hasNextTry() ? stored.getNextTry() : stored.getRenewAt());
     }
-    String state = isLocal ? "no public certificate yet"
-        : WireTime.instant(issued.getNotAfter()).isBefore(now) ? "the certificate has expired" : "the certificate is not renewed";
+    String renewal = WireTime.instant(issued.getNotAfter()).isBefore(now) ? " has expired" : " is not renewed";
+    String state = isLocal ? "no public " + ReasonCode.CERTIFICATE + " yet" : "the " + ReasonCode.CERTIFICATE + renewal;
     return stored.getError().isEmpty() ? Optional.of(state).filter(_ -> isLocal) : Optional.of(state + ": " + stored.getError());
   }
 }

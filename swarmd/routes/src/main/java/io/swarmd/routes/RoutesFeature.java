@@ -8,6 +8,7 @@ import io.swarmd.leader.LeaderLoop;
 import io.swarmd.leader.ManagerFeature;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.problem.ProblemRules;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.routes.certificate.CertificateLoop;
 import io.swarmd.routes.certificate.HostAuthorities;
 import io.swarmd.store.StoreView;
@@ -39,7 +40,7 @@ public record RoutesFeature(HostAuthorities authorities, UnaryOperator<RouteStat
     return new RouteHealth(all, now).routes().stream()
         .filter(route -> visible.get(Table.SERVICE, route.getServiceId()).isPresent())
         .map(route -> route.getProblem().isEmpty() ? reports.apply(route) : route)
-        .filter(route -> !route.getProblem().isEmpty() && !route.getProblem().startsWith(RouteHealth.NO_TASK))
+        .filter(route -> !route.getProblem().isEmpty() && !ReasonCode.ROUTE_WITHOUT_TASK.isIn(route.getProblem()))
         .map(route -> ProblemRules.of("route", route.getServiceId() + " " + route.getName(),
             route.getTarget().isEmpty() ? route.getServiceName() : route.getName(), route.getProblem()).build());
   }

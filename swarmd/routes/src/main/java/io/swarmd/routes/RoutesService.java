@@ -24,13 +24,14 @@ import io.swarmd.model.access.Rights;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.model.certificate.CertificateText;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.route.DoorSecrets;
 import io.swarmd.model.route.HostNames;
 import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.proto.CallingUser;
-import io.swarmd.routes.RouteHealth;
+import io.swarmd.store.Records;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -83,7 +84,7 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
     new RouteHealth(all, environment.now()).routes().stream()
         .filter(route -> visible.get(Table.SERVICE, route.getServiceId()).isPresent())
         // One that is not served may have the name of somebody else's.
-        .forEach(route -> response.addRoutes(route.getProblem().startsWith(RouteHealth.NOT_SERVED) ? route
+        .forEach(route -> response.addRoutes(ReasonCode.ROUTE_NOT_SERVED.isIn(route.getProblem()) ? route
             : reports.apply(route)));
     if (rights.admin()) {
       DoorSettings settings = RouteTable.settings(all);
@@ -133,8 +134,7 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
         Optional<Secret> stored = tx.get(Table.SECRET, DoorSecrets.SETTINGS);
         DoorSettings.Builder settings = DoorSecrets.settings(stored).toBuilder();
         fields.forEach(field -> settings.setField(field, asked.getField(field)));
-        Secret next = InternalSecrets.with(DoorSecrets.SETTINGS, settings.build(), stored);
-        var _ = stored.isPresent() ? tx.update(Table.SECRET, next) : tx.create(Table.SECRET, next);
+        Records.put(tx, Table.SECRET, InternalSecrets.with(DoorSecrets.SETTINGS, settings.build(), stored));
         if (!RouteTable.of(tx).served().isEmpty()) {
           RouteUse.checkPortsAreFree(tx, tx, settings.build());
         }

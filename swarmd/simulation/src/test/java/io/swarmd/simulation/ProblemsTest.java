@@ -2,10 +2,13 @@ package io.swarmd.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.Mount;
 import io.swarmd.api.NodeDescription;
+import io.swarmd.api.Resource;
 import io.swarmd.api.RestartPolicy;
+import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
@@ -13,18 +16,23 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.Notice;
+import io.swarmd.api.v1.SwarmBackupState;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.WebhookSettings;
 import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.controlapi.ControlService;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.image.PruneRecord;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.problem.ServiceProblems;
 import io.swarmd.model.problem.Webhook;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.route.DoorSecrets;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.secret.InternalSecrets;
@@ -35,6 +43,7 @@ import io.swarmd.simulation.machine.TaskBehavior;
 import io.swarmd.simulation.network.Conditions;
 import io.swarmd.simulation.observe.Observer;
 import io.swarmd.store.Index;
+import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.LogFaults;
@@ -44,6 +53,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -149,7 +159,7 @@ class ProblemsTest {
     pass(5);
     cluster.leader().flatMap(SimulatedManager::store).orElseThrow().update(tx -> {
       VolumeBackupState.Builder state = BackedUpVolumes.state("data", tx).orElseThrow().toBuilder();
-      state.getLastBackupBuilder().setError(VolumeBackup.DUMP_FAILED + "1: wrong password hunter2");
+      state.getLastBackupBuilder().setError(ReasonCode.DUMP_FAILED + "1: wrong password hunter2");
       tx.create(Table.SECRET, TargetSecrets.secret(BackupTarget.newBuilder().setName("offsite").build()));
       tx.create(Table.EXTENSION, VolumeHome.EXTENSION);
       tx.create(Table.RESOURCE, VolumeHome.undecided("data").resource(Optional.empty()));
@@ -158,6 +168,47 @@ class ProblemsTest {
     pass(60);
     assertThat(lines).containsExactly("Needs a look: backup of volume data: the backup failed: the dump command ended with 1");
     assertThat(BackedUpVolumes.status("data", view(), environment.now())).endsWith("hunter2");
+  }
+
+  @Test
+  void unreadableRecordsAreReportedAndKeptAndHoldOnlyTheirOwnTasks() {
+    Resource.Builder home = VolumeHome.undecided("data").resource(Optional.empty()).toBuilder();
+    home.getAnnotationsBuilder().clearLabels();
+    List<Resource> damaged = Stream.of(home.build(),
+            VolumeBackup.resource(VolumeBackupState.newBuilder().setVolume("data").build(), Optional.empty()),
+            SwarmBackupRecord.with(SwarmBackupState.getDefaultInstance(), Optional.empty()),
+            PruneRecord.with(List.of(), Optional.empty(), environment.now()))
+        .map(record -> record.toBuilder().clearPayload().build()).toList();
+    List<String> secrets = List.of(DoorSecrets.SETTINGS, DoorSecrets.KEYS, DoorSecrets.idOf("a.test"), TargetSecrets.id("attic"));
+    cluster.leader().flatMap(SimulatedManager::store).orElseThrow().update(tx -> {
+      damaged.forEach(record -> Records.put(tx, Table.RESOURCE, record));
+      for (String id : secrets) {
+        Secret.Builder secret = InternalSecrets.with(id, Secret.getDefaultInstance(), Optional.empty()).toBuilder();
+        secret.getSpecBuilder().setData(ByteString.copyFromUtf8("?"));
+        Records.put(tx, Table.SECRET, secret.build());
+      }
+      return true;
+    });
+    pass(5);
+    electAnother(30);
+    create("web", _ -> { });
+    create("db", spec -> spec.getTaskBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.Type.VOLUME)
+        .setSource("data").setTarget("/data").getVolumeOptionsBuilder().putLabels(BackupLabels.SCHEDULE, "@yearly"));
+    pass(180);
+
+    assertThat(tasks("web")).extracting(task -> task.getStatus().getState()).containsExactly(TaskState.RUNNING);
+    assertThat(tasks("db").getFirst().getStatus().getErr()).contains(VolumeBackup.id("data"), "cannot be parsed");
+    assertThat(view().find(Index.UNREADABLE_RESOURCE, Index.UNREADABLE)).hasSameSizeAs(damaged);
+    assertThat(view().find(Index.UNREADABLE_SECRET, Index.UNREADABLE)).hasSameSizeAs(secrets);
+    assertThat(String.join("\n", lines)).contains(secrets).contains(damaged.stream().map(Resource::getId).toList());
+
+    cluster.leader().flatMap(SimulatedManager::store).orElseThrow().update(tx -> {
+      damaged.forEach(record -> Records.delete(tx, Table.RESOURCE, record.getId()));
+      return true;
+    });
+    pass(90);
+    assertThat(tasks("db")).extracting(task -> task.getStatus().getState()).containsExactly(TaskState.RUNNING);
+    assertThat(view().get(Table.RESOURCE, VolumeBackup.id("data")).flatMap(VolumeBackup::of)).isPresent();
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.swarmd.api.RaftMemberStatus.Reachability;
 import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.dockerapi.swarm.SwarmRefusal;
 import io.swarmd.loop.FailureCause;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.swarmd.failure.FailureMessage;
 import java.util.List;
 import java.util.Optional;
@@ -224,8 +225,7 @@ public final class LeaveCoordinator {
     }
 
     private static boolean isOutOfSequence(StatusRuntimeException refused) {
-      return refused.getStatus().getCode() == Status.Code.UNKNOWN
-          && FailureMessage.of(refused).contains("update out of sequence");
+      return refused.getStatus().getCode() == Status.Code.UNKNOWN && ReasonCode.OUT_OF_SEQUENCE.isIn(refused.getMessage());
     }
   }
 

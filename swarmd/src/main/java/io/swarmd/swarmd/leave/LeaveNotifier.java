@@ -10,6 +10,7 @@ import io.swarmd.api.v1.ReportOwnNodeDownRequest;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.remote.KnownManager;
 import io.swarmd.identity.remote.KnownManagers;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.swarmd.failure.FailureMessage;
 import java.util.HashSet;
 import java.util.Optional;
@@ -83,7 +84,7 @@ public final class LeaveNotifier {
   private static Optional<String> failure(StatusRuntimeException failed, String address) {
     Status.Code code = failed.getStatus().getCode();
     String text = FailureMessage.of(failed);
-    if (code == Status.Code.NOT_FOUND || code == Status.Code.PERMISSION_DENIED && text.contains("was removed from swarm")) {
+    if (code == Status.Code.NOT_FOUND || code == Status.Code.PERMISSION_DENIED && ReasonCode.NODE_REMOVED.isIn(text)) {
       return Optional.empty();
     }
     return Optional.of(code == Status.Code.UNIMPLEMENTED

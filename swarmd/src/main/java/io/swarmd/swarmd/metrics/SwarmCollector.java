@@ -17,6 +17,8 @@ import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.identity.certificate.NodeCredentials;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.record.UnreadableRecordException;
+import io.swarmd.model.release.InternalRecord;
 import io.swarmd.routes.RouteHealth;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -64,9 +66,11 @@ public final class SwarmCollector implements MultiCollector {
     boolean leads = now.filter(ManagerState::leads).isPresent();
     List<ServiceTally.Reading> services = leads ? tally.services() : List.of();
     Optional<StoreView> led = cluster.filter(view -> leads);
-    List<RouteStatus> routes = led.map(view -> new RouteHealth(view, Instant.now()).routes()).orElse(List.of());
-    List<BackupPlace> backups =
-        SwarmBackupRecord.read(led.flatMap(view -> view.get(Table.RESOURCE, SwarmBackupRecord.ID))).getPlacesList();
+    List<RouteStatus> routes = led
+        .flatMap(view -> UnreadableRecordException.skipping(() -> new RouteHealth(view, Instant.now()).routes()))
+        .orElse(List.of());
+    List<BackupPlace> backups = SwarmBackupRecord.read(led.flatMap(view -> view.get(Table.RESOURCE, SwarmBackupRecord.ID))
+        .filter(stored -> !InternalRecord.isUnreadable(stored))).getPlacesList();
     List<VolumeBackupState> volumes = led.map(BackedUpVolumes::resources).orElse(List.of()).stream()
         .flatMap(resource -> VolumeBackup.of(resource).stream()).filter(VolumeBackupState::hasPlan).toList();
     return MetricSnapshots.of(

@@ -15,6 +15,7 @@ import io.swarmd.identity.remote.KnownManager;
 import io.swarmd.identity.remote.KnownManagers;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.swarmd.failure.FailureMessage;
 import java.util.List;
 import java.util.Optional;
@@ -26,8 +27,6 @@ import org.slf4j.LoggerFactory;
 final class AgentEventHandler implements AgentListener {
 
   private static final Logger log = LoggerFactory.getLogger(AgentEventHandler.class);
-
-  private static final String REMOVED = " was removed from swarm";
 
   private final Environment environment;
   private final TrustedRoots roots;
@@ -109,7 +108,7 @@ final class AgentEventHandler implements AgentListener {
   @Override
   public void sessionLost(Status failure) {
     String text = failure.getDescription();
-    if (!removed && text != null && text.endsWith("node " + identity.current().nodeId() + REMOVED)) {
+    if (!removed && text != null && text.endsWith("node " + identity.current().nodeId() + ReasonCode.NODE_REMOVED)) {
       removed = true;
       log.error("this node was removed from its swarm: stop it, empty its state directory and join again");
     }

@@ -31,8 +31,8 @@ import io.swarmd.model.engine.NewerOption;
 import io.swarmd.model.expansion.PayloadTemplates;
 import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.files.PackedFiles;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.service.ServiceOption;
-import io.swarmd.model.task.ShownTask;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -286,7 +286,7 @@ final class DockerController implements TaskController {
       }
       if (waitsForHealth() && container.isUnhealthy() && !container.hasEnded()) {
         // The Engine goes on checking, and reports the first success.
-        progress.accept(ShownTask.NOT_HEALTHY_YET + "its health check fails" + container.lastProbeSuffix());
+        progress.accept(ReasonCode.NOT_HEALTHY_YET + "its health check fails" + container.lastProbeSuffix());
         return false;
       }
       if (container.isChecked() || health.isPresent()) {

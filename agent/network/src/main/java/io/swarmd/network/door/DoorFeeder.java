@@ -5,7 +5,7 @@ import io.swarmd.api.v1.CountedRequests;
 import io.swarmd.api.v1.DoorCounters;
 import io.swarmd.api.v1.DoorRoute;
 import io.swarmd.api.v1.RouteCounters;
-import io.swarmd.model.route.Door;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.network.NodeNetworks;
 import io.swarmd.network.state.ClusterNetworks;
 import java.io.IOException;
@@ -192,7 +192,8 @@ final class DoorFeeder {
   /** A wrong port shows only when a request comes. Empty if no task has refused a connection. */
   private static String closedPort(List<Map<String, String>> tasks, int port) {
     return tasks.stream().anyMatch(row -> number(row, "econ") + number(row, "wredis") + number(row, "wretr") > 0)
-        ? Door.CLOSED_PORT + port + ": write the right one as HOST:PORT, and let the program listen on 0.0.0.0" : "";
+        ? ReasonCode.ROUTE_PORT_CLOSED.toString() + port
+            + ": write the right one as HOST:PORT, and let the program listen on 0.0.0.0" : "";
   }
 
   private static List<Long> answers(Map<String, String> row) {

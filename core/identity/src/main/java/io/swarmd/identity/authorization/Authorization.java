@@ -13,6 +13,7 @@ import io.grpc.Status;
 import io.swarmd.api.v1.User;
 import io.swarmd.identity.Caller;
 import io.swarmd.identity.certificate.CertificateSubject;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.proto.CallingUser;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +92,7 @@ public final class Authorization {
       var method = call.getMethodDescriptor();
       Optional<AccessRule> rule = rules.computeIfAbsent(method.getFullMethodName(), name -> AccessRule.of(method));
       if (rule.isEmpty()) {
-        return refuse(call, "Permission denied: method " + method.getFullMethodName() + " is open to nobody");
+        return refuse(call, ReasonCode.NODE_UNAUTHORIZED + ": method " + method.getFullMethodName() + " is open to nobody");
       }
       try {
         Caller caller = gate.admit(rule.get(), call.getAttributes().get(Peer.KEY), headers);
@@ -118,8 +119,7 @@ public final class Authorization {
    * @param removed whether a node was removed from the cluster
    */
   record CallerCheck(String organization, Predicate<String> removed) {
-
-    private static final String DENIED = "Permission denied: ";
+    private static final String DENIED = ReasonCode.NODE_UNAUTHORIZED + ": ";
     /** The prefix of a status inside the text of another. */
     private static final String INNER = "rpc error: code = PermissionDenied desc = ";
     private static final List<String> FORWARDERS = List.of(Caller.MANAGER);
@@ -200,7 +200,7 @@ public final class Authorization {
     }
 
     private static String removedText(String nodeId) {
-      return "node " + nodeId + " was removed from swarm";
+      return "node " + nodeId + ReasonCode.NODE_REMOVED;
     }
 
     private static String list(List<String> roles) {

@@ -1,13 +1,13 @@
 package io.swarmd.model.access;
 
-import com.google.protobuf.Any;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Extension;
 import io.swarmd.api.Resource;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
+import io.swarmd.model.record.InternalResources;
+import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.service.Stack;
 import java.util.BitSet;
 import java.util.Collections;
@@ -24,8 +24,7 @@ public final class Policy {
 
   /** Of the one resource that holds the policy, and of its extension. */
   public static final String ID = "swarmd.access";
-  public static final Extension EXTENSION = Extension.newBuilder().setId(ID).setAnnotations(Annotations.newBuilder().setName(ID))
-      .setDescription("Who may do what, kept by managers").build();
+  public static final Extension EXTENSION = InternalResources.extension(ID, "Who may do what, kept by managers");
 
   private static final String EVERYBODY = "*";
   private static final String TOKEN = "token:";
@@ -48,18 +47,13 @@ public final class Policy {
 
   /** Reads the stored policy. One that cannot be read gives nobody a right. */
   public static Policy of(Resource stored) {
-    try {
-      return new Policy(stored.getPayload().unpack(AccessPolicy.class));
-    } catch (InvalidProtocolBufferException unreadable) {
-      return new Policy(AccessPolicy.getDefaultInstance());
-    }
+    AccessPolicy none = AccessPolicy.getDefaultInstance();
+    return new Policy(UnreadableRecordException.skipping(() -> InternalResources.read(Optional.of(stored), none)).orElse(none));
   }
 
   /** @param stored the resource that it replaces */
   public Resource toResource(Optional<Resource> stored) {
-    return stored.map(Resource::toBuilder)
-        .orElseGet(() -> Resource.newBuilder().setId(ID).setKind(ID).setAnnotations(Annotations.newBuilder().setName(ID)))
-        .setPayload(Any.pack(message)).build();
+    return InternalResources.with(ID, ID, ID, message, stored);
   }
 
   public AccessPolicy message() {

@@ -1,14 +1,12 @@
 package io.swarmd.model.backup;
 
-import com.google.protobuf.Any;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.swarmd.api.Annotations;
 import io.swarmd.api.Extension;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
 import io.swarmd.api.v1.BackupKeys;
 import io.swarmd.api.v1.BackupPlace;
 import io.swarmd.api.v1.SwarmBackupState;
+import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.time.WireTime;
 import java.security.SecureRandom;
@@ -25,8 +23,7 @@ public final class SwarmBackupRecord {
   public static final String ID = "swarmd.swarm-backups";
   /** Of the internal secret with the restore key. */
   public static final String KEY_ID = ID + ".key";
-  public static final Extension EXTENSION = Extension.newBuilder().setId(ID).setAnnotations(Annotations.newBuilder().setName(ID))
-      .setDescription("The backups of the swarm that managers have made").build();
+  public static final Extension EXTENSION = InternalResources.extension(ID, "The backups of the swarm that managers have made");
 
   public static final Duration PERIOD = Duration.ofHours(12);
   /** In each place. */
@@ -39,17 +36,12 @@ public final class SwarmBackupRecord {
   private SwarmBackupRecord() {}
 
   public static SwarmBackupState read(Optional<Resource> stored) {
-    try {
-      return stored.isEmpty() ? SwarmBackupState.getDefaultInstance() : stored.get().getPayload().unpack(SwarmBackupState.class);
-    } catch (InvalidProtocolBufferException changedByUsers) {
-      return SwarmBackupState.getDefaultInstance();
-    }
+    return InternalResources.read(stored, SwarmBackupState.getDefaultInstance());
   }
 
   /** The resource to store. */
   public static Resource with(SwarmBackupState state, Optional<Resource> stored) {
-    return stored.map(Resource::toBuilder).orElseGet(() -> Resource.newBuilder().setId(ID).setKind(ID)
-        .setAnnotations(Annotations.newBuilder().setName(ID))).setPayload(Any.pack(state)).build();
+    return InternalResources.with(ID, ID, ID, state, stored);
   }
 
   /** The secret with a new restore key. A swarm keeps its first one, since users have a copy of it. */

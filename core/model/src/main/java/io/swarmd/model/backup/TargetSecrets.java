@@ -4,6 +4,8 @@ import com.google.protobuf.Message;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Secret;
 import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.secret.InternalSecrets;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -44,9 +46,10 @@ public final class TargetSecrets {
     return object instanceof Secret secret && secret.getId().startsWith(PREFIX);
   }
 
-  /** Empty for other secrets. */
+  /** Empty for other secrets and for unreadable ones, which lists skip. */
   public static Optional<BackupTarget> of(Secret secret) {
-    return Optional.of(InternalSecrets.read(Optional.of(secret).filter(TargetSecrets::is), BackupTarget.getDefaultInstance()))
+    return UnreadableRecordException
+        .skipping(() -> InternalSecrets.read(Optional.of(secret).filter(TargetSecrets::is), BackupTarget.getDefaultInstance()))
         .filter(target -> id(target.getName()).equals(secret.getId()));
   }
 
@@ -88,7 +91,7 @@ public final class TargetSecrets {
   }
 
   private static Optional<String> unfit(String field, String value) {
-    return value.isBlank() ? Optional.of(field + " is missing")
+    return value.isBlank() ? Optional.of(field + ReasonCode.KEY_MISSING)
         : value.length() > LONGEST || value.chars().anyMatch(Character::isISOControl)
             ? Optional.of(field + " must be one line of at most " + LONGEST + " characters") : Optional.empty();
   }

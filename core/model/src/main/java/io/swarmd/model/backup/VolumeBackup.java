@@ -1,13 +1,13 @@
 package io.swarmd.model.backup;
 
-import com.google.protobuf.Any;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.swarmd.api.Annotations;
 import io.swarmd.api.Extension;
 import io.swarmd.api.Resource;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.api.v1.VolumeRun.Step;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.record.InternalResources;
+import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.WireTime;
@@ -21,8 +21,7 @@ import java.util.Optional;
 public final class VolumeBackup {
 
   public static final String KIND = "swarmd.volume-backup";
-  public static final Extension EXTENSION = Extension.newBuilder().setId(KIND)
-      .setAnnotations(Annotations.newBuilder().setName(KIND)).setDescription("Backups of volumes, kept by managers").build();
+  public static final Extension EXTENSION = InternalResources.extension(KIND, "Backups of volumes, kept by managers");
   /** The engine label of a node that has restic. */
   public static final String RESTIC_LABEL = "swarmd.restic";
   /** All snapshots of volumes have this tag, and their volume's name as their host. */
@@ -31,11 +30,7 @@ public final class VolumeBackup {
   public static final String DUMP = "dump";
   /** With a time after it, this makes the name of the volume that keeps what a restore has replaced. */
   public static final String BEFORE = ".before-";
-  /** The exit code follows, and then what the command wrote to standard error. */
-  public static final String DUMP_FAILED = "the dump command ended with ";
 
-  private static final String HELD_BY_BACKUP = "waits for the backup of volume ";
-  private static final String HELD_BY_RESTORE = "waits for the restore of volume ";
   /** Exit codes of an Engine or a shell. */
   private static final List<Integer> CANNOT_RUN = List.of(126, 127);
   private static final int SHORT_ID = 8;
@@ -54,23 +49,17 @@ public final class VolumeBackup {
     return snapshot.substring(0, Math.min(SHORT_ID, snapshot.length()));
   }
 
-  /** Empty for other resources. */
+  /** Empty for other resources and for unreadable ones, which lists skip. */
   public static Optional<VolumeBackupState> of(Resource resource) {
-    try {
-      return !resource.getKind().equals(KIND) ? Optional.empty()
-          : Optional.of(resource.getPayload().unpack(VolumeBackupState.class))
-              .filter(state -> id(state.getVolume()).equals(resource.getId()));
-    } catch (InvalidProtocolBufferException changedByAdmins) {
-      return Optional.empty();
-    }
+    return !resource.getKind().equals(KIND) ? Optional.empty() : UnreadableRecordException
+        .skipping(() -> InternalResources.read(Optional.of(resource), VolumeBackupState.getDefaultInstance()))
+        .filter(state -> id(state.getVolume()).equals(resource.getId()));
   }
 
   /** The resource to store, with the version of the one that it replaces. */
   public static Resource resource(VolumeBackupState state, Optional<Resource> stored) {
     String id = id(state.getVolume());
-    return stored.map(Resource::toBuilder)
-        .orElseGet(() -> Resource.newBuilder().setId(id).setKind(KIND).setAnnotations(Annotations.newBuilder().setName(id)))
-        .setPayload(Any.pack(state)).build();
+    return InternalResources.with(KIND, id, id, state, stored);
   }
 
   /** Without the errors, as they may hold what a dump command wrote. */
@@ -94,11 +83,11 @@ public final class VolumeBackup {
 
   /** What a task says while a run holds it. */
   public static String heldText(VolumeBackupState state) {
-    return (isRestore(state.getRun()) ? HELD_BY_RESTORE : HELD_BY_BACKUP) + state.getVolume();
+    return (isRestore(state.getRun()) ? ReasonCode.HELD_BY_RESTORE : ReasonCode.HELD_BY_BACKUP) + state.getVolume();
   }
 
   public static boolean isHeldText(String error) {
-    return error.startsWith(HELD_BY_BACKUP) || error.startsWith(HELD_BY_RESTORE);
+    return ReasonCode.HELD_BY_BACKUP.isIn(error) || ReasonCode.HELD_BY_RESTORE.isIn(error);
   }
 
   /** What is wrong with the backups of a volume; empty if nothing is. The text stays the same while the trouble does. */
@@ -128,7 +117,7 @@ public final class VolumeBackup {
     return "program " + program + (!CANNOT_RUN.contains(exitCode) ? ""
         : ", or one that it calls, was not found or cannot run (the other values of " + BackupLabels.HOW + " are "
             + BackupLabels.STOP + " and " + BackupLabels.LIVE + ")")
-        + ": " + DUMP_FAILED + exitCode + (errors.isBlank() ? "" : ": " + errors.strip().replaceAll("\\s+", " "));
+        + ": " + ReasonCode.DUMP_FAILED + exitCode + (errors.isBlank() ? "" : ": " + errors.strip().replaceAll("\\s+", " "));
   }
 
   /** For a run with an error. */

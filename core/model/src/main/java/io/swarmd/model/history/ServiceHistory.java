@@ -1,8 +1,5 @@
 package io.swarmd.model.history;
 
-import com.google.protobuf.Any;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.swarmd.api.Annotations;
 import io.swarmd.api.ConfigReference;
 import io.swarmd.api.Extension;
 import io.swarmd.api.Resource;
@@ -16,6 +13,8 @@ import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.api.v1.ServiceVersions;
 import io.swarmd.model.files.SentName;
 import io.swarmd.model.image.ResolvedImages;
+import io.swarmd.model.record.InternalResources;
+import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.service.UnversionedLabels;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.visibility.VisibleFields;
@@ -30,10 +29,8 @@ import java.util.stream.Stream;
  */
 public final class ServiceHistory {
 
-  /** The kind of the resources. Resources need an extension of this name. */
-  public static final Extension EXTENSION = Extension.newBuilder().setId("swarmd.service-history")
-      .setAnnotations(Annotations.newBuilder().setName("swarmd.service-history"))
-      .setDescription("Former versions of services, kept by managers").build();
+  public static final Extension EXTENSION =
+      InternalResources.extension("swarmd.service-history", "Former versions of services, kept by managers");
 
   /** How many former versions are kept at most. */
   static final int MOST = 10;
@@ -63,16 +60,17 @@ public final class ServiceHistory {
    * @param stored the resource with the service's id, if there is one
    */
   public static Optional<Resource> changed(Service before, Service after, Optional<Resource> stored, Instant now) {
+    if (stored.isPresent() && read(stored.get()).isEmpty()) {
+      return Optional.empty(); // An unreadable history must not block updates and rollbacks.
+    }
     ServiceVersions known = known(before, stored);
     ServiceVersions next = kept(before.getSpec()).equals(kept(after.getSpec()))
         ? known.toBuilder().setPresent(withOutcome(known.getPresent(), before)).build() : next(known, before, after, now);
     if (next.getPresent().getNumber() == 1 || stored.isPresent() && next.equals(known)) {
       return Optional.empty();
     }
-    Resource.Builder resource = stored.map(Resource::toBuilder).orElseGet(() -> Resource.newBuilder().setId(before.getId())
-        .setKind(EXTENSION.getAnnotations().getName())
-        .setAnnotations(Annotations.newBuilder().setName(EXTENSION.getAnnotations().getName() + "." + before.getId())));
-    return Optional.of(resource.setPayload(Any.pack(next)).build());
+    String kind = EXTENSION.getId();
+    return Optional.of(InternalResources.with(kind, before.getId(), kind + "." + before.getId(), next, stored));
   }
 
   /**
@@ -146,15 +144,12 @@ public final class ServiceHistory {
   }
 
   private static ServiceVersions known(Service service, Optional<Resource> stored) {
-    return stored.flatMap(ServiceHistory::read).orElseGet(() -> begin(service));
+    return stored.isEmpty() ? begin(service) : InternalResources.read(stored, ServiceVersions.getDefaultInstance());
   }
 
   private static Optional<ServiceVersions> read(Resource stored) {
-    try {
-      return Optional.of(stored.getPayload().unpack(ServiceVersions.class));
-    } catch (InvalidProtocolBufferException changedByUsers) {
-      return Optional.empty();
-    }
+    return UnreadableRecordException.skipping(
+        () -> InternalResources.read(Optional.of(stored), ServiceVersions.getDefaultInstance()));
   }
 
   /** Of a service that was never changed, or only before managers kept histories. */

@@ -5,6 +5,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.model.image.ResolvedImages;
+import io.swarmd.model.reason.ReasonCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -18,10 +19,6 @@ import java.util.stream.Collectors;
  * @param update how its update ended, and why it failed
  */
 public record ShownVersion(long number, Timestamp since, String changes, String update) {
-
-  /** Where the reason begins in the message of an update that failed. */
-  private static final String REASON = " due to failure or early termination of ";
-  private static final String MISSING_IMAGE = " due to a missing image";
 
   /**
    * @param versions oldest first, the last is the present one
@@ -51,9 +48,9 @@ public record ShownVersion(long number, Timestamp since, String changes, String 
   }
 
   private static String update(UpdateStatus update, boolean present) {
-    int reason = update.getMessage().indexOf(REASON);
-    String why = reason >= 0 ? ": " + update.getMessage().substring(reason + REASON.length())
-        : update.getMessage().contains(MISSING_IMAGE) ? ": missing image" : "";
+    String[] parts = update.getMessage().split(ReasonCode.TASK_FAILED.toString(), 2);
+    String why = parts.length == 2 ? ": " + parts[1]
+        : ReasonCode.IMAGE_MISSING.isIn(update.getMessage()) ? ": missing image" : "";
     return switch (update.getState()) {
       case COMPLETED, ROLLBACK_COMPLETED -> "completed";
       case PAUSED, ROLLBACK_PAUSED -> "paused" + why;

@@ -1,12 +1,11 @@
 package io.swarmd.model.image;
 
-import com.google.protobuf.Any;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Extension;
 import io.swarmd.api.Resource;
 import io.swarmd.api.v1.PrunedImage;
 import io.swarmd.api.v1.PrunedImages;
+import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,8 +24,8 @@ public final class PruneRecord {
 
   /** Of the resource, and its kind. */
   public static final String ID = "swarmd.pruned-images";
-  public static final Extension EXTENSION = Extension.newBuilder().setId(ID).setAnnotations(Annotations.newBuilder().setName(ID))
-      .setDescription("Images that were removed from nodes with full disks, kept by managers").build();
+  public static final Extension EXTENSION =
+      InternalResources.extension(ID, "Images that were removed from nodes with full disks, kept by managers");
 
   private static final int KEPT = 200;
   /** Far longer than a node works on a removal. */
@@ -41,11 +40,7 @@ public final class PruneRecord {
 
   /** The oldest removal first. */
   public static List<PrunedImage> read(Optional<Resource> stored) {
-    try {
-      return stored.isEmpty() ? List.of() : stored.get().getPayload().unpack(PrunedImages.class).getImagesList();
-    } catch (InvalidProtocolBufferException changedByUsers) {
-      return List.of();
-    }
+    return InternalResources.read(stored, PrunedImages.getDefaultInstance()).getImagesList();
   }
 
   /** Whether a node that still lists the image may be removing it. */
@@ -57,7 +52,6 @@ public final class PruneRecord {
   public static Resource with(List<PrunedImage> images, Optional<Resource> stored, Instant now) {
     PrunedImages kept = PrunedImages.newBuilder().addAllImages(IntStream.range(0, images.size())
         .filter(at -> at >= images.size() - KEPT || mayStillGo(images.get(at), now)).mapToObj(images::get).toList()).build();
-    return stored.map(Resource::toBuilder).orElseGet(() -> Resource.newBuilder().setId(ID).setKind(ID)
-        .setAnnotations(Annotations.newBuilder().setName(ID))).setPayload(Any.pack(kept)).build();
+    return InternalResources.with(ID, ID, ID, kept, stored);
   }
 }

@@ -4,6 +4,7 @@ import io.swarmd.api.EndpointSpec;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.PortConfig.PublishMode;
 import io.swarmd.api.Service;
+import io.swarmd.model.reason.ReasonCode;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +48,7 @@ public final class PortConflict {
       for (PortConfig existing : taken) {
         if (collide(port, existing)) {
           String mode = existing.getPublishMode() == PublishMode.INGRESS ? "an ingress port" : "a host-published port";
-          return Optional.of("port '" + port.getPublishedPort() + "' is already in use by service '"
+          return Optional.of("port '" + port.getPublishedPort() + "' " + ReasonCode.PORT_IN_USE + " by service '"
               + other.getSpec().getAnnotations().getName() + "' (" + other.getId() + ") as " + mode);
         }
       }

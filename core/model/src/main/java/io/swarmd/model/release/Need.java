@@ -15,16 +15,11 @@ import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.TeamQuota;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.backup.BackupLabels;
-import io.swarmd.model.backup.TargetSecrets;
-import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.label.Label;
 import io.swarmd.model.network.NetworkTraits;
-import io.swarmd.model.problem.Webhook;
-import io.swarmd.model.route.DoorSecrets;
 import io.swarmd.model.schedule.Schedule;
-import io.swarmd.model.sticky.VolumeHome;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -66,20 +61,13 @@ public record Need(Release release, String what) {
       case Service service -> ofLabels((Service) before, service.getSpec());
       case Network network when !NetworkTraits.encrypted((Network) before) && getsWireGuard(network, engines) ->
           third("WireGuard for network " + network.getSpec().getAnnotations().getName());
-      case Secret secret when DoorSecrets.is(secret) -> Optional.of(ROUTES);
-      case Secret secret when TargetSecrets.is(secret) -> Optional.of(BACKUPS);
-      case Secret secret when secret.getId().startsWith(Webhook.PREFIX) -> Optional.of(WEBHOOK);
       case Secret secret when isLogin(secret) && !isLogin((Secret) before) ->
           third("registry login " + secret.getSpec().getAnnotations().getName());
       case Secret secret when secret.getSpec().hasDriver() && !((Secret) before).getSpec().hasDriver() ->
           Optional.of(new Need(Release.FOURTH, "the driver of secret " + secret.getSpec().getAnnotations().getName()));
       case Volume volume when !((Volume) before).hasSpec() ->
           third("cluster volume " + volume.getSpec().getAnnotations().getName());
-      case Resource resource when resource.getKind().equals(VolumeBackup.KIND) && ((Resource) before).getId().isEmpty() ->
-          Optional.of(BACKUPS);
       case Resource resource when resource.getId().equals(Policy.ID) -> ofPolicy(Policy.of(resource).message());
-      case Resource resource when resource.getKind().equals(VolumeHome.KIND) && ((Resource) before).getId().isEmpty() ->
-          Optional.of(VOLUME_HOMES);
       default -> Optional.empty();
     };
   }

@@ -26,8 +26,6 @@ public final class Door {
   public static final String LABEL = "swarmd.door";
   /** The engine label of a node that has HAProxy. */
   public static final String HAPROXY_LABEL = "swarmd.haproxy";
-  /** Begins the problem of a route whose tasks have only refused a door's connections. */
-  public static final String CLOSED_PORT = "no task takes connections on port ";
   public static final String INSTALL = "install HAProxy 2.6 or newer (apt install haproxy, or dnf install haproxy)";
   public static final int HTTP = 80;
   public static final int HTTPS = 443;

@@ -1,12 +1,10 @@
 package io.swarmd.model.schedule;
 
-import com.google.protobuf.Any;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.swarmd.api.Annotations;
 import io.swarmd.api.Extension;
 import io.swarmd.api.Resource;
 import io.swarmd.api.v1.ScheduledCommand;
 import io.swarmd.api.v1.ScheduledCommands;
+import io.swarmd.model.record.InternalResources;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,10 +17,7 @@ public final class ExecRuns {
   private static final String KIND = "swarmd.scheduled-commands";
   private static final String ID_PREFIX = "commands.";
 
-  /** The kind of the resources. Resources need an extension of this name. */
-  public static final Extension EXTENSION = Extension.newBuilder().setId(KIND)
-      .setAnnotations(Annotations.newBuilder().setName(KIND))
-      .setDescription("Last runs of commands in tasks, kept by managers").build();
+  public static final Extension EXTENSION = InternalResources.extension(KIND, "Last runs of commands in tasks, kept by managers");
 
   private ExecRuns() {}
 
@@ -42,17 +37,12 @@ public final class ExecRuns {
   }
 
   public static List<ScheduledCommand> read(Resource stored) {
-    try {
-      return stored.getPayload().unpack(ScheduledCommands.class).getCommandsList();
-    } catch (InvalidProtocolBufferException changedByUsers) {
-      return List.of();
-    }
+    return InternalResources.read(Optional.of(stored), ScheduledCommands.getDefaultInstance()).getCommandsList();
   }
 
   /** The resource to store. */
   public static Resource with(List<ScheduledCommand> commands, String serviceId, Optional<Resource> stored) {
-    return stored.map(Resource::toBuilder).orElseGet(() -> Resource.newBuilder().setId(resourceId(serviceId)).setKind(KIND)
-        .setAnnotations(Annotations.newBuilder().setName(KIND + "." + serviceId)))
-        .setPayload(Any.pack(ScheduledCommands.newBuilder().addAllCommands(commands).build())).build();
+    return InternalResources.with(KIND, resourceId(serviceId), KIND + "." + serviceId,
+        ScheduledCommands.newBuilder().addAllCommands(commands).build(), stored);
   }
 }

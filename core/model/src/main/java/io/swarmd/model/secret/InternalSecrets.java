@@ -3,6 +3,7 @@ package io.swarmd.model.secret;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.swarmd.api.Secret;
+import io.swarmd.model.record.UnreadableRecordException;
 import java.util.Optional;
 
 /**
@@ -19,13 +20,13 @@ public final class InternalSecrets {
     return object instanceof Secret secret && secret.getId().startsWith(PREFIX);
   }
 
-  /** @param none the default instance, which is also the result if nothing readable is stored */
+  /** @param none the default instance, which is also the result if nothing is stored */
   @SuppressWarnings("unchecked")
   public static <T extends Message> T read(Optional<Secret> stored, T none) {
     try {
       return stored.isEmpty() ? none : (T) none.getParserForType().parseFrom(stored.get().getSpec().getData());
-    } catch (InvalidProtocolBufferException changedByAdmins) {
-      return none;
+    } catch (InvalidProtocolBufferException malformed) {
+      throw new UnreadableRecordException(stored.get().getId());
     }
   }
 

@@ -3,6 +3,7 @@ package io.swarmd.model.sticky;
 import io.swarmd.api.Node;
 import io.swarmd.api.Task;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import java.util.Collection;
@@ -60,7 +61,7 @@ public record ShownHome(SlotHome home, String node, Use use, String text) {
           "moves to " + NodeName.of(nodes.apply(task.getNodeId()), task.getNodeId()) + ": " + progress);
     }
     return error.isEmpty() ? new ShownHome(home, node, Use.PENDING, "waits for its old task to stop")
-        : new ShownHome(home, node, Use.WAITING, error.startsWith("waits") ? error : "waits: " + error);
+        : new ShownHome(home, node, Use.WAITING, ReasonCode.WAITING.isIn(error) ? error : "waits: " + error);
   }
 
   /** Why the slot cannot be forgotten now; empty if it can. */

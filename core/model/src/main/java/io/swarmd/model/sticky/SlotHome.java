@@ -7,6 +7,7 @@ import io.swarmd.api.Resource;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.time.WireTime;
@@ -28,10 +29,8 @@ public record SlotHome(String serviceId, long slot, String nodeId, String nodeNa
 
   /** The kind of the resources. */
   public static final String KIND = "swarmd.sticky-slot";
-  /** Resources need an extension with the name of their kind. */
-  public static final Extension EXTENSION = Extension.newBuilder().setId(KIND)
-      .setAnnotations(Annotations.newBuilder().setName(KIND))
-      .setDescription("Nodes that have the data of sticky slots, kept by managers").build();
+  public static final Extension EXTENSION =
+      InternalResources.extension(KIND, "Nodes that have the data of sticky slots, kept by managers");
 
   private static final String SERVICE = "service";
   private static final String SLOT = "slot";

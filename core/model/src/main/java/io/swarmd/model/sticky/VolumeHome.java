@@ -5,6 +5,7 @@ import io.swarmd.api.Extension;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.time.WireTime;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -25,10 +26,7 @@ public record VolumeHome(String name, String nodeId, String nodeName, String mov
 
   /** The kind of the resources. */
   public static final String KIND = "swarmd.volume-home";
-  /** Resources need an extension with the name of their kind. */
-  public static final Extension EXTENSION = Extension.newBuilder().setId(KIND)
-      .setAnnotations(Annotations.newBuilder().setName(KIND))
-      .setDescription("Nodes that have local volumes, kept by managers").build();
+  public static final Extension EXTENSION = InternalResources.extension(KIND, "Nodes that have local volumes, kept by managers");
 
   private static final String VOLUME = "volume";
   private static final String NODE = "node";

@@ -14,8 +14,6 @@ public final class ShownTask {
 
   /** The task outlives its node, so it stores the node's name; it is small enough to do so on every manager. */
   public static final String REMOVED_NODE = "swarmd.removed-node";
-  /** Begins the error of a starting task whose health check fails, but which its node does not stop for that. */
-  public static final String NOT_HEALTHY_YET = "not healthy yet: ";
   /** What nodes say as long as they have nothing else to say. */
   private static final String PREPARING = "preparing";
   /** The default time that a task may take to stop. */

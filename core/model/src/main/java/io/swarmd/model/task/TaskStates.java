@@ -9,9 +9,6 @@ import io.swarmd.api.TaskState;
  */
 public final class TaskStates {
 
-  /** The message of a running task that is about to stop with its node. It takes no new connections. */
-  public static final String STOPPING_MESSAGE = "stopping with its node";
-
   private TaskStates() {}
 
   /** The task has ended: observed above RUNNING. */

@@ -8,7 +8,7 @@ import com.google.protobuf.UnknownFieldSet;
 import io.swarmd.api.WatchMessage;
 import io.swarmd.api.v1.ScheduledCommands;
 import io.swarmd.api.v1.ServiceVersions;
-import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.reason.ReasonCode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -156,7 +156,7 @@ public final class VisibleFields {
       """);
   private static final Pattern CONTENT = Pattern.compile(
       "(?s)(?<=unhealthy container).*|(?<=\\bexec): \".*|(?<=executable file) `.*|(?<=\\bcommand) \".*"
-          + "|(?<=" + VolumeBackup.DUMP_FAILED + "-?\\d{1,10}): .*");
+          + "|(?<=" + ReasonCode.DUMP_FAILED + "-?\\d{1,10}): .*");
 
   private static final Filter FOR_USERS = new Filter(VisibleFields::isForUsers, false);
   private static final Filter FOR_VIEWERS = new Filter(

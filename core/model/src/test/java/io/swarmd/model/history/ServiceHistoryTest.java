@@ -1,6 +1,7 @@
 package io.swarmd.model.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.StringValue;
@@ -11,6 +12,7 @@ import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.Version;
 import io.swarmd.api.v1.ServiceVersion;
+import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.SpecChange;
 import java.time.Instant;
@@ -134,11 +136,12 @@ class ServiceHistoryTest {
   }
 
   @Test
-  void aResourceThatUsersHaveSpoiltIsMadeAnew() {
+  void unreadableHistoryIsAnErrorAndIsNotReplaced() {
     change(image("web:2"));
     stored = Optional.of(stored.orElseThrow().toBuilder().setPayload(Any.pack(StringValue.of("x"))).build());
 
-    assertThat(images()).containsExactly("1 web:1", "2 web:2");
+    assertThatThrownBy(this::images).isInstanceOf(UnreadableRecordException.class);
+    assertThat(change(image("web:3"))).isFalse();
   }
 
   /** Returns whether the resource was written. */

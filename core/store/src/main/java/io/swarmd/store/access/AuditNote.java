@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.swarmd.api.Extension;
 import io.swarmd.api.v1.AuditEvent;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.release.InternalRecord;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
@@ -26,7 +27,7 @@ import java.util.function.Supplier;
  */
 public record AuditNote(AuditEvent event, Instant at) {
 
-  private static final String ID = "swarmd.audit";
+  private static final String ID = InternalRecord.AUDIT_ID;
 
   /** Whether the cluster is audited, which it is while it has a policy. */
   public static boolean isOn(StoreView view) {

@@ -22,6 +22,7 @@ import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.certificate.CertificateFields;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.release.InternalRecord;
 import io.swarmd.model.schedule.ExecRuns;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.VolumeHome;
@@ -111,9 +112,8 @@ public final class VisibleObjects implements StoreView {
       case Resource resource -> rights.seesAll()
           && (VolumeHome.of(resource).isPresent() || resource.getKind().equals(VolumeBackup.KIND)
               || serviceId(resource).flatMap(this::ofService).isPresent());
-      case Extension extension ->
-          List.of(ServiceHistory.EXTENSION.getId(), ExecRuns.EXTENSION.getId(), SlotHome.KIND, VolumeHome.KIND, VolumeBackup.KIND)
-              .contains(extension.getId());
+      case Extension extension -> InternalRecord.withKey(extension.getId())
+          .filter(record -> record.visibility() == InternalRecord.Visibility.OWNERS).isPresent();
       default -> false;
     };
   }

@@ -1,5 +1,6 @@
 package io.swarmd.store.control;
 
+import io.swarmd.model.record.UnreadableRecordException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -34,9 +35,8 @@ public final class ObjectFailures {
       work.run();
       return true;
     } catch (RuntimeException | StackOverflowError failure) {
-      boolean isFirst = lastFailure.isBefore(now.minus(REMEMBERED));
-      lastFailure = now;
-      if (isFirst) {
+      // A restart repairs no stored record.
+      if (!(failure instanceof UnreadableRecordException) && isFirstFailure(now)) {
         logged.clear();
         throw failure;
       }
@@ -46,5 +46,11 @@ public final class ObjectFailures {
       }
       return false;
     }
+  }
+
+  private boolean isFirstFailure(Instant now) {
+    boolean isFirst = lastFailure.isBefore(now.minus(REMEMBERED));
+    lastFailure = now;
+    return isFirst;
   }
 }

@@ -4,13 +4,16 @@ import com.google.protobuf.Message;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Extension;
 import io.swarmd.api.Node;
+import io.swarmd.api.Resource;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.release.InternalRecord;
 import io.swarmd.model.release.Need;
 import io.swarmd.model.release.NewField;
 import io.swarmd.model.release.Release;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
+import io.swarmd.store.Records;
 import io.swarmd.store.StoreException;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -31,7 +34,7 @@ import java.util.Optional;
 public final class UpgradeGate {
 
   /** The id of the record. It is an extension, which every release can store. It has no name, so it conflicts with nothing. */
-  public static final String RECORD = "swarmd.release";
+  public static final String RECORD = InternalRecord.RELEASE_ID;
   private static final String NUMBER = "release";
   private static final Need NOTHING = new Need(Release.FIRST, "");
 
@@ -83,10 +86,12 @@ public final class UpgradeGate {
     return table.objectName(object).isEmpty() ? table.id(object) : table.objectName(object);
   }
 
-  /** {@link Need#of} in this swarm. */
+  /** {@link Need#of} in this swarm, or what an internal record needs. A resource that exists can always be updated. */
   public static Optional<Need> needOf(StoreView view, Message before, Message after) {
     return Need.of(before, after, () -> view.all(Table.NODE).stream()
-        .anyMatch(node -> node.hasDescription() && NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE));
+        .anyMatch(node -> node.hasDescription() && NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE))
+        .or(() -> InternalRecord.of(after).flatMap(InternalRecord::need)
+            .filter(_ -> !(before instanceof Resource old) || old.getId().isEmpty()));
   }
 
   private static void require(StoreView view, Need need) {
@@ -139,9 +144,7 @@ public final class UpgradeGate {
 
   /** Records that managers need this release from now on. */
   public static void record(Transaction transaction, Need need) {
-    if (transaction.get(Table.EXTENSION, RECORD).isPresent()) {
-      transaction.delete(Table.EXTENSION, RECORD);
-    }
+    Records.delete(transaction, Table.EXTENSION, RECORD);
     transaction.create(Table.EXTENSION, Extension.newBuilder().setId(RECORD).setDescription(need.what())
         .setAnnotations(Annotations.newBuilder().putLabels(NUMBER, Integer.toString(need.release().number()))).build());
   }

@@ -2,6 +2,7 @@ package io.swarmd.orchestrator.enforcer;
 
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
@@ -13,8 +14,6 @@ import java.time.Instant;
  * is replaced.
  */
 public final class Rejection {
-
-  private static final String BEGINNING = "task rejected by ";
 
   private Rejection() {}
 
@@ -28,13 +27,14 @@ public final class Rejection {
       return TaskStates.desire(task, TaskState.SHUTDOWN);
     }
     return task.toBuilder().setStatus(task.getStatus().toBuilder().setState(TaskState.REJECTED)
-        .setTimestamp(WireTime.timestamp(now)).setMessage(BEGINNING + enforcer).setErr(error)
+        .setTimestamp(WireTime.timestamp(now)).setMessage(ReasonCode.REJECTED_BY_MANAGER + enforcer).setErr(error)
         .clearAppliedBy().clearAppliedAt()).build();
   }
 
   /** Whether the task was ended so, and not by its agent. */
   public static boolean isOf(Task task) {
-    return task.getStatus().getState() == TaskState.REJECTED && task.getStatus().getMessage().startsWith(BEGINNING);
+    return task.getStatus().getState() == TaskState.REJECTED
+        && ReasonCode.REJECTED_BY_MANAGER.isIn(task.getStatus().getMessage());
   }
 
   /** Whether the task has a node, should run, and has not ended. */

@@ -11,6 +11,7 @@ import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.store.Change;
 import io.swarmd.store.Interest;
 import io.swarmd.store.Outcome;
+import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
@@ -146,7 +147,7 @@ public final class ImagePruning extends Reconciler<String> {
   }
 
   private void store(List<PrunedImage> images, Optional<Resource> stored, StoreView view, Instant now) {
-    write(KEY, new Unit(KEY, Unit.storing(PruneRecord.with(images, stored, now), PruneRecord.EXTENSION, view)));
+    write(KEY, new Unit(KEY, Records.putting(view, Table.RESOURCE, PruneRecord.with(images, stored, now))));
   }
 
   /** Marks what went, and drops what a node has kept. After an error it stays unknown. */

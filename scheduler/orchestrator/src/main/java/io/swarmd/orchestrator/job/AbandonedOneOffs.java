@@ -8,6 +8,7 @@ import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
+import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
@@ -73,8 +74,7 @@ public final class AbandonedOneOffs extends Reconciler<String> {
             return;
           }
           List<Unit.Write> writes = new ArrayList<>(List.of(new Unit.Delete<>(Table.SERVICE, id, Table.SERVICE.version(job))));
-          view.get(Table.RESOURCE, id)
-              .ifPresent(history -> writes.add(new Unit.Delete<>(Table.RESOURCE, id, Table.RESOURCE.version(history))));
+          writes.addAll(Records.deleting(view, Table.RESOURCE, id));
           write(id, new Unit(id, writes));
         }));
   }

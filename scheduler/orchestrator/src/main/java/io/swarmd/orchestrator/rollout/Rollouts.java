@@ -6,6 +6,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.Rollout;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.rollout.SlotVersions;
@@ -226,11 +227,12 @@ public final class Rollouts extends Reconciler<String> {
 
   private static Service.Builder failed(Service service, String why, RolloutPolicy policy, Instant now) {
     if (!policy.pausesOnFailure()) {
-      return saying(SpecChange.takenBack(service), UpdateState.ROLLBACK_STARTED, "update rolled back due to " + why, now);
+      return saying(SpecChange.takenBack(service), UpdateState.ROLLBACK_STARTED,
+          "update rolled back" + ReasonCode.UPDATE_FAILED + why, now);
     }
     Service.Builder paused = service.toBuilder();
     paused.getRolloutBuilder().getTrialBuilder().setFailure(why).clearPromote();
-    return saying(paused, UpdateState.PAUSED, "update paused due to " + why, now);
+    return saying(paused, UpdateState.PAUSED, "update paused" + ReasonCode.UPDATE_FAILED + why, now);
   }
 
   /** The status of a stopped service says that it is stopped. */

@@ -23,6 +23,7 @@ import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
 import io.swarmd.store.Outcome;
+import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
@@ -118,12 +119,11 @@ public final class ExecJobs extends Reconciler<String> {
         after.add(planned(service, job, withEnd(serviceId, ExecRuns.of(job.name(), stored)), view, now))));
     if (after.isEmpty()) {
       ended.remove(serviceId);
-      stored.ifPresent(old -> write(serviceId,
-          Unit.of(serviceId, new Unit.Delete<>(Table.RESOURCE, old.getId(), old.getMeta().getVersion().getIndex()))));
+      stored.ifPresent(old -> write(serviceId, new Unit(serviceId, Records.deleting(view, Table.RESOURCE, old.getId()))));
     } else if (after.equals(before)) {
       ended.remove(serviceId);
     } else {
-      write(serviceId, new Unit(serviceId, Unit.storing(ExecRuns.with(after, serviceId, stored), ExecRuns.EXTENSION, view)));
+      write(serviceId, new Unit(serviceId, Records.putting(view, Table.RESOURCE, ExecRuns.with(after, serviceId, stored))));
     }
   }
 

@@ -19,6 +19,7 @@ import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
+import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
@@ -111,11 +112,11 @@ public final class SlotHomes extends Reconciler<Slot> {
       moving.remove(slot);
     }
     if (mode == Sticky.OFF) {
-      stored.ifPresent(resource -> writes.add(new Unit.Delete<>(Table.RESOURCE, id, Table.RESOURCE.version(resource))));
+      writes.addAll(Records.deleting(view, Table.RESOURCE, id));
     } else if (writes.isEmpty()) {
       SlotHome.present(stored, tasks, nodeId -> view.get(Table.NODE, nodeId))
           .filter(home -> !home.nodeId().equals(SlotHome.nodeWithData(stored).orElse("")))
-          .ifPresent(home -> writes.addAll(Unit.storing(home.resource(stored), SlotHome.EXTENSION, view)));
+          .ifPresent(home -> writes.addAll(Records.putting(view, Table.RESOURCE, home.resource(stored))));
     }
     if (!writes.isEmpty()) {
       writes.addFirst(new Unit.Require("the label of " + id + " is the same", head -> mode(slot, head) == mode));

@@ -4,6 +4,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.SpecChange;
 import java.time.Instant;
@@ -11,8 +12,6 @@ import java.util.Optional;
 
 /** A change of the service's update status (orchestration sheet, 10.4 and section 11). */
 sealed interface StatusChange {
-
-  String DUE_TO = " due to ";
 
   /** The update found outdated slots. This is written only if the service has no update status yet. */
   record Begin(Instant at) implements StatusChange {}
@@ -72,13 +71,13 @@ sealed interface StatusChange {
 
   private static Service failed(Service service, UpdateState state, String what, Task task) {
     return with(service, service.getUpdateStatus().toBuilder().setState(state)
-        .setMessage(what + DUE_TO + TaskEnd.describe(task)));
+        .setMessage(what + ReasonCode.UPDATE_FAILED + TaskEnd.describe(task)));
   }
 
   /** The reason for an automatic rollback stays in the message. */
   private static String afterRollback(Service service) {
     String why = service.getUpdateStatus().getMessage();
-    return why.contains(DUE_TO) ? "rollback completed; " + why : "rollback completed";
+    return ReasonCode.UPDATE_FAILED.isIn(why) ? "rollback completed; " + why : "rollback completed";
   }
 
   private static Service with(Service service, UpdateStatus.Builder status) {

@@ -4,6 +4,7 @@ import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.enforcer.Rejection;
@@ -45,11 +46,11 @@ public final class TaskEnd {
 
   /** The failure for an update status. The task's error is copied, as the task is deleted at some time while the status stays. */
   public static String describe(Task failed) {
-    String error = failed.getStatus().getErr().replaceFirst("^task: ", "");
+    String error = failed.getStatus().getErr().replaceFirst("^" + ReasonCode.TASK_EXITED, "");
     if (error.isEmpty()) {
       error = "it ended with state " + failed.getStatus().getState();
     }
-    return "failure or early termination of task " + failed.getId() + ": "
+    return ReasonCode.TASK_FAILED + "task " + failed.getId() + ": "
         + (error.length() <= LONGEST_REASON ? error : error.substring(0, LONGEST_REASON) + "...");
   }
 }

@@ -9,6 +9,7 @@ import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
+import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
@@ -84,7 +85,7 @@ public final class Writes {
   /** Keeps the version of the service that a change of its spec ends. They belong into the unit of the change. */
   public static List<Unit.Write> history(Service before, Service after, StoreView view, Instant now) {
     return ServiceHistory.changed(before, after, view.get(Table.RESOURCE, before.getId()), now)
-        .map(next -> Unit.storing(next, ServiceHistory.EXTENSION, view)).orElse(List.of());
+        .map(next -> Records.putting(view, Table.RESOURCE, next)).orElse(List.of());
   }
 
   /** Causes a conflict if the tasks that should run in the slot are not exactly these. */

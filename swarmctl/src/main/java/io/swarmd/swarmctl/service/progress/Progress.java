@@ -44,6 +44,8 @@ import java.util.function.UnaryOperator;
  */
 public final class Progress {
 
+  static final String VERIFYING = "verify: waiting ";
+
   private static final Flag WAIT =
       Flag.toggle("--wait", "wait until all tasks run, showing progress; fail once they never will");
   private static final Flag DETACH =
@@ -216,7 +218,7 @@ public final class Progress {
     if (pausedSince.isEmpty()) {
       pausedSince = Optional.of(in.nanos());
       lastLine = "its canaries are being watched";
-      display.printLine("verify: waiting " + Durations.format(steady(service)) + " to verify that tasks are stable");
+      display.printLine(VERIFYING + Durations.format(steady(service)) + " to verify that tasks are stable");
     }
     if (in.nanos() - pausedSince.orElseThrow() < steady(service).toNanos()) {
       return false;
@@ -239,7 +241,7 @@ public final class Progress {
     if (!verifying) {
       verifying = true;
       reached = in.nanos();
-      display.printLine("verify: waiting " + Durations.format(steady) + " to verify that tasks are stable");
+      display.printLine(VERIFYING + Durations.format(steady) + " to verify that tasks are stable");
     }
     if (standing.replacing() || in.nanos() - reached < steady.toNanos()) {
       return false;

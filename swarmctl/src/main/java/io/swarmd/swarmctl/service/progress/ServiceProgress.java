@@ -8,9 +8,9 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.WaitingTask;
 import io.swarmd.model.image.ResolvedImages;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.service.ServiceMode;
-import io.swarmd.model.task.ShownTask;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.text.VisibleText;
@@ -151,7 +151,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
   /** Such a task is never stopped, so the waiting would not end. {@code docker compose up --wait} gives up here, too. */
   private static Optional<String> notHealthy(Service service, List<Task> current) {
     return current.stream().filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.STARTING)
-        .map(task -> task.getStatus().getErr()).filter(error -> error.startsWith(ShownTask.NOT_HEALTHY_YET)).findFirst()
+        .map(task -> task.getStatus().getErr()).filter(ReasonCode.NOT_HEALTHY_YET::isIn).findFirst()
         .map(error -> "service " + service.getSpec().getAnnotations().getName() + " is " + VisibleText.value(error)
             + "; its task keeps running; if it needs longer to start, give the health check a start_period");
   }

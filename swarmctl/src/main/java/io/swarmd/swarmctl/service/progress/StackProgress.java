@@ -139,7 +139,7 @@ public final class StackProgress {
     @Override
     public void printLine(String line) {
       // On a terminal the panel shows that a service is being verified.
-      if (!(in.drawsErrors() && line.startsWith("verify: waiting")) && printed.add(line)) {
+      if (!(in.drawsErrors() && line.startsWith(Progress.VERIFYING)) && printed.add(line)) {
         display.printLine(line.contains(name) ? line : name + ": " + line);
       }
     }

@@ -16,6 +16,7 @@ import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;
 import io.swarmd.store.Interest;
 import io.swarmd.store.Outcome;
+import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
@@ -119,7 +120,7 @@ public final class SwarmBackups extends Reconciler<String> {
     SwarmBackupState after = before.toBuilder().clearPlaces().addAllPlaces(places(before, view, now).stream()
         .map(place -> ended.containsKey(id(place)) ? withResult(place, ended.get(id(place))) : place).toList()).build();
     if (!after.equals(before)) {
-      write(KEY, new Unit(KEY, Unit.storing(SwarmBackupRecord.with(after, stored), SwarmBackupRecord.EXTENSION, view)));
+      write(KEY, new Unit(KEY, Records.putting(view, Table.RESOURCE, SwarmBackupRecord.with(after, stored))));
       return;
     }
     runs.keySet().removeAll(ended.keySet());

@@ -15,6 +15,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.release.Need;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.store.Records;
 import io.swarmd.store.StoreException;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
@@ -71,16 +72,9 @@ public final class SwarmBackupsService extends SwarmBackupsGrpc.SwarmBackupsImpl
       requireNewManagers(tx);
       tx.create(Table.SECRET, SwarmBackupRecord.newKey(secrets));
     }
-    if (tx.get(Table.EXTENSION, SwarmBackupRecord.ID).isEmpty()) {
-      tx.create(Table.EXTENSION, SwarmBackupRecord.EXTENSION);
-    }
     Optional<Resource> stored = tx.get(Table.RESOURCE, SwarmBackupRecord.ID);
     SwarmBackupState state = change.apply(SwarmBackupRecord.read(stored).toBuilder()).build();
-    if (stored.isEmpty()) {
-      tx.create(Table.RESOURCE, SwarmBackupRecord.with(state, stored));
-    } else {
-      tx.update(Table.RESOURCE, SwarmBackupRecord.with(state, stored));
-    }
+    Records.put(tx, Table.RESOURCE, SwarmBackupRecord.with(state, stored));
     return state;
   }
 }

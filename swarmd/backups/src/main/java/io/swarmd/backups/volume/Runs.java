@@ -13,6 +13,7 @@ import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.schedule.PlannedTimes;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
@@ -102,7 +103,7 @@ final class Runs {
         .setNodeId(old.getId()).setVolume(volume).setUntil(WireTime.timestamp(now.plus(KEPT))).setAway(NodeFitness.down(old)));
     // It is other data now, so no copy from a move may count as an older one of it.
     VolumeHome home = before.map(old -> old.forgotten(stored.get())).orElse(VolumeHome.undecided(volume)).on(node);
-    return Unit.storing(home.resource(stored), VolumeHome.EXTENSION, view);
+    return Records.putting(view, Table.RESOURCE, home.resource(stored));
   }
 
   /** Whether the data is to stay for good: a user has made it a home, or has given up the home that took its place. */

@@ -23,6 +23,7 @@ import io.swarmd.model.task.TaskName;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;
 import io.swarmd.store.Interest;
+import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
@@ -140,7 +141,7 @@ public final class VolumeBackups extends Reconciler<String> {
 
   @Override
   protected void reconcile(String volume, StoreView view, Instant now) {
-    Optional<Resource> stored = view.get(Table.RESOURCE, VolumeBackup.id(volume));
+    Optional<Resource> stored = Records.get(view, Table.RESOURCE, VolumeBackup.id(volume));
     VolumeBackupState before = stored.flatMap(VolumeBackup::of).orElse(VolumeBackupState.newBuilder().setVolume(volume).build());
     VolumeBackupState.Builder state = before.toBuilder();
     if (!usesTarget(before.getRun())) {
@@ -160,14 +161,13 @@ public final class VolumeBackups extends Reconciler<String> {
       Instant forgotten = Instant.ofEpochSecond(Math.max(state.getLastBackup().getEnded().getSeconds(),
           state.getLastRestore().getEnded().getSeconds())).plus(HOUR);
       if (!now.isBefore(forgotten)) {
-        stored.ifPresent(old ->
-            write(volume, Unit.of(volume, new Unit.Delete<>(Table.RESOURCE, old.getId(), Table.RESOURCE.version(old)))));
+        stored.ifPresent(old -> write(volume, new Unit(volume, Records.deleting(view, Table.RESOURCE, old.getId()))));
         return;
       }
       enqueueAt(volume, forgotten);
     }
     if (!state.build().equals(before)) {
-      writes.addAll(Unit.storing(VolumeBackup.resource(state.build(), stored), VolumeBackup.EXTENSION, view));
+      writes.addAll(Records.putting(view, Table.RESOURCE, VolumeBackup.resource(state.build(), stored)));
     }
     if (!writes.isEmpty()) {
       write(volume, new Unit(volume, writes));

@@ -38,6 +38,7 @@ import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.restic.Restic;
+import io.swarmd.store.Records;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -125,7 +126,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   }
 
   private static VolumeRun begin(Transaction all, String volume, VolumeRun run) {
-    Optional<Resource> stored = all.get(Table.RESOURCE, VolumeBackup.id(volume));
+    Optional<Resource> stored = Records.get(all, Table.RESOURCE, VolumeBackup.id(volume));
     VolumeBackupState state = stored.flatMap(VolumeBackup::of).orElse(VolumeBackupState.newBuilder().setVolume(volume).build());
     // A backup that only waits gives way to a restore.
     if (state.hasRun() && !(VolumeBackup.isRestore(run) && state.getRun().getStep() == VolumeRun.Step.WAIT)) {
@@ -134,11 +135,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     if (VolumeBackup.isRestore(run) && state.getReplacedCount() >= MOST_REPLACED) {
       throw Refusal.failedPrecondition("volume " + volume + " was restored too often within a day");
     }
-    if (all.get(Table.EXTENSION, VolumeBackup.KIND).isEmpty()) {
-      all.create(Table.EXTENSION, VolumeBackup.EXTENSION);
-    }
-    Resource next = VolumeBackup.resource(state.toBuilder().setRun(run).build(), stored);
-    var _ = stored.isPresent() ? all.update(Table.RESOURCE, next) : all.create(Table.RESOURCE, next);
+    Records.put(all, Table.RESOURCE, VolumeBackup.resource(state.toBuilder().setRun(run).build(), stored));
     return run;
   }
 

@@ -1,7 +1,6 @@
 package io.swarmd.controlapi.access;
 
 import io.grpc.stub.StreamObserver;
-import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.AccessGrpc;
 import io.swarmd.api.v1.ApplyPolicyRequest;
@@ -25,6 +24,7 @@ import io.swarmd.model.access.PolicyRisks;
 import io.swarmd.model.access.PolicyRules;
 import io.swarmd.model.access.Rights;
 import io.swarmd.proto.CallingUser;
+import io.swarmd.store.Records;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -110,15 +110,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   }
 
   private static void store(Transaction tx, Policy policy) {
-    Optional<Resource> stored = tx.get(Table.RESOURCE, Policy.ID);
-    if (stored.isPresent()) {
-      tx.update(Table.RESOURCE, policy.toResource(stored));
-      return;
-    }
-    if (tx.get(Table.EXTENSION, Policy.ID).isEmpty()) {
-      tx.create(Table.EXTENSION, Policy.EXTENSION);
-    }
-    tx.create(Table.RESOURCE, policy.toResource(stored));
+    Records.put(tx, Table.RESOURCE, policy.toResource(tx.get(Table.RESOURCE, Policy.ID)));
   }
 
   @Override
@@ -185,12 +177,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   @Override
   public void removePolicy(RemovePolicyRequest request, StreamObserver<RemovePolicyResponse> observer) {
     calls.write(observer, () -> tx -> {
-      if (tx.get(Table.RESOURCE, Policy.ID).isPresent()) {
-        tx.delete(Table.RESOURCE, Policy.ID);
-      }
-      if (tx.get(Table.EXTENSION, Policy.ID).isPresent()) {
-        tx.delete(Table.EXTENSION, Policy.ID);
-      }
+      Records.delete(tx, Table.RESOURCE, Policy.ID);
+      Records.delete(tx, Table.EXTENSION, Policy.ID);
       return RemovePolicyResponse.getDefaultInstance();
     });
   }

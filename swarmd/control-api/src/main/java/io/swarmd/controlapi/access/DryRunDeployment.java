@@ -35,6 +35,7 @@ import io.swarmd.controlapi.service.Services;
 import io.swarmd.controlapi.volume.ClusterVolumes;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.service.Stack;
 import io.swarmd.store.StoreException;
 import io.swarmd.store.StoreView;
@@ -131,7 +132,7 @@ final class DryRunDeployment {
             .apply(run.view()));
       }
       if (!missing.isEmpty()) {
-        throw Refusal.failedPrecondition("not found, or not for this user: " + String.join(", ", missing));
+        throw Refusal.failedPrecondition(ReasonCode.DEPENDENCY_MISSING + ", or not for this user: " + String.join(", ", missing));
       }
     });
   }

@@ -3,6 +3,7 @@ package io.swarmd.controlapi.call;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
+import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.store.StoreException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -25,6 +26,7 @@ public final class Failure {
       case StoreException refused when refused.reason() == StoreException.Reason.OLDER_MANAGERS ->
           Status.FAILED_PRECONDITION.withDescription(refused.getMessage());
       case StoreException refused -> Status.UNKNOWN.withDescription(refused.getMessage());
+      case UnreadableRecordException unreadable -> Status.FAILED_PRECONDITION.withDescription(unreadable.getMessage());
       default -> unexpected(failure);
     };
   }

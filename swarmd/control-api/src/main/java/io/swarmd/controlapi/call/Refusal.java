@@ -3,6 +3,8 @@ package io.swarmd.controlapi.call;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.User;
+import io.swarmd.model.release.InternalRecord;
+import java.util.Optional;
 
 /** Creates gRPC errors with the codes and texts that clients match on. */
 public final class Refusal {
@@ -48,6 +50,13 @@ public final class Refusal {
 
   public static StatusRuntimeException of(Status status, String text) {
     return status.withDescription(text).asRuntimeException();
+  }
+
+  /** Throws if a generic call would change an internal record. */
+  public static void ifInternal(String name, Optional<InternalRecord> record) {
+    if (record.isPresent()) {
+      throw failedPrecondition(name + " is " + record.get().usage());
+    }
   }
 
   /** Throws if a required text is empty. */

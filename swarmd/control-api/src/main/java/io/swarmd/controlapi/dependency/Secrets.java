@@ -24,13 +24,14 @@ import io.swarmd.loop.Environment;
 import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.id.ObjectId;
 import io.swarmd.model.image.RegistryLogin;
-import io.swarmd.model.secret.InternalSecrets;
+import io.swarmd.model.release.InternalRecord;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import java.security.MessageDigest;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -52,19 +53,21 @@ public final class Secrets {
     this.environment = environment;
   }
 
-  /** Those that swarmd keeps for itself have calls of their own. */
-  private static void hideOwn(String id) {
-    if (id.startsWith(InternalSecrets.PREFIX)) {
-      throw Refusal.notFound(Table.SECRET.name(), id);
-    }
+  /** Internal records have calls of their own. Only an unreadable one can be found and removed here. */
+  private static Optional<InternalRecord> hiddenRecord(StoreView view, String id) {
+    return InternalRecord.withKey(id).filter(_ -> view.get(Table.SECRET, id).filter(InternalRecord::isUnreadable).isEmpty());
   }
 
   /** Also finds secrets that are only marked as internal, as SwarmKit does. */
   public Function<StoreView, GetSecretResponse> get(GetSecretRequest request) {
     NamedObjects.checkId(Table.SECRET, request.getSecretId());
-    hideOwn(request.getSecretId());
-    return view -> GetSecretResponse.newBuilder()
-        .setSecret(withoutData(NamedObjects.find(view, Table.SECRET, request.getSecretId()))).build();
+    return view -> {
+      if (hiddenRecord(view, request.getSecretId()).isPresent()) {
+        throw Refusal.notFound(Table.SECRET.name(), request.getSecretId());
+      }
+      return GetSecretResponse.newBuilder()
+          .setSecret(withoutData(NamedObjects.find(view, Table.SECRET, request.getSecretId()))).build();
+    };
   }
 
   public Function<StoreView, ListSecretsResponse> list(ListSecretsRequest request) {
@@ -132,7 +135,7 @@ public final class Secrets {
     Refusal.unlessGiven(request.getSecretId());
     Refusal.unlessGiven(request.hasSecretVersion());
     Refusal.unlessGiven(request.hasSpec());
-    hideOwn(request.getSecretId());
+    Refusal.ifInternal(request.getSecretId(), InternalRecord.withKey(request.getSecretId()));
     SecretSpec asked = request.getSpec();
     if (asked.hasDriver()) {
       checkDriver(asked);
@@ -187,8 +190,8 @@ public final class Secrets {
 
   public Function<Transaction, RemoveSecretResponse> remove(RemoveSecretRequest request) {
     NamedObjects.checkId(Table.SECRET, request.getSecretId());
-    hideOwn(request.getSecretId());
     return tx -> {
+      Refusal.ifInternal(request.getSecretId(), hiddenRecord(tx, request.getSecretId()));
       // Their drivers need it to attach and delete the storage, too.
       tx.get(Table.SECRET, request.getSecretId()).ifPresent(secret ->
           NamedObjects.refuseIfUsed(Table.SECRET, secret, Table.VOLUME, VERSIONS.removedWith(tx, secret)

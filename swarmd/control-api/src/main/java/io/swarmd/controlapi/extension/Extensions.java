@@ -12,6 +12,7 @@ import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.named.NamedObjects;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.id.ObjectId;
+import io.swarmd.model.release.InternalRecord;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -43,7 +44,7 @@ public final class Extensions {
     if (request.getAnnotations().getName().isEmpty()) {
       throw Refusal.invalidArgument("extension name must be provided");
     }
-    Resources.refusePolicy(request.getAnnotations().getName());
+    Resources.refuseReserved(request.getAnnotations().getName());
     Extension extension = Extension.newBuilder().setId(ObjectId.next(environment.random()))
         .setAnnotations(request.getAnnotations()).setDescription(request.getDescription()).build();
     return tx -> CreateExtensionResponse.newBuilder()
@@ -52,7 +53,7 @@ public final class Extensions {
 
   public Function<Transaction, RemoveExtensionResponse> remove(RemoveExtensionRequest request) {
     NamedObjects.checkId(Table.EXTENSION, request.getExtensionId());
-    Resources.refusePolicy(request.getExtensionId());
+    Refusal.ifInternal(request.getExtensionId(), InternalRecord.withKey(request.getExtensionId()));
     return tx -> {
       NamedObjects.remove(tx, Table.EXTENSION, request.getExtensionId(), Table.RESOURCE,
           extension -> resources(tx, extension).limit(MAX_NAMED));

@@ -18,12 +18,15 @@ import io.swarmd.controlapi.named.NamedObjects;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.id.ObjectId;
+import io.swarmd.model.release.InternalRecord;
+import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreException;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import java.util.Collection;
+import java.util.Locale;
 import java.util.function.Function;
 
 /**
@@ -68,8 +71,8 @@ public final class Resources {
     if (request.getKind().isEmpty()) {
       throw Refusal.invalidArgument("Resource must belong to an Extension");
     }
-    refusePolicy(request.getAnnotations().getName());
-    refusePolicy(request.getKind());
+    refuseReserved(request.getAnnotations().getName());
+    refuseReserved(request.getKind());
     Resource.Builder resource = Resource.newBuilder().setId(ObjectId.next(environment.random()))
         .setAnnotations(request.getAnnotations()).setKind(request.getKind());
     if (request.hasPayload()) {
@@ -96,9 +99,9 @@ public final class Resources {
     if (request.getResourceId().isEmpty() || !request.hasResourceVersion()) {
       throw Refusal.invalidArgument("must include ID and version");
     }
-    refusePolicy(request.getResourceId());
     return tx -> {
-      Resource.Builder changed = NamedObjects.find(tx, Table.RESOURCE, request.getResourceId()).toBuilder();
+      Resource stored = NamedObjects.find(tx, Table.RESOURCE, request.getResourceId());
+      Resource.Builder changed = stored.toBuilder();
       if (request.hasAnnotations()) {
         if (!request.getAnnotations().getName().equals(changed.getAnnotations().getName())) {
           throw Refusal.invalidArgument("cannot change resource name");
@@ -107,6 +110,10 @@ public final class Resources {
       }
       if (request.hasPayload()) {
         changed.setPayload(request.getPayload());
+      }
+      // Clients set and forget the home of a slot with this call.
+      if (SlotHome.of(changed.build()).isEmpty()) {
+        refuseInternal(stored);
       }
       changed.getMetaBuilder().setVersion(request.getResourceVersion());
       return UpdateResourceResponse.newBuilder().setResource(replace(tx, changed.build())).build();
@@ -124,20 +131,22 @@ public final class Resources {
 
   public Function<Transaction, RemoveResourceResponse> remove(RemoveResourceRequest request) {
     checkId(request.getResourceId());
-    refusePolicy(request.getResourceId());
     return tx -> {
-      NamedObjects.find(tx, Table.RESOURCE, request.getResourceId());
+      refuseInternal(NamedObjects.find(tx, Table.RESOURCE, request.getResourceId()));
       tx.delete(Table.RESOURCE, request.getResourceId());
       return RemoveResourceResponse.getDefaultInstance();
     };
   }
 
-  /** The access policy changes only by the calls that check it (teams sheet, 1.4). */
-  static void refusePolicy(String idOrName) {
-    if (idOrName.equalsIgnoreCase(Policy.ID)) {
-      throw Refusal.failedPrecondition(
-          Policy.ID + " is the access policy: use 'swarmctl access apply' or 'swarmctl access off'");
+  /** An unreadable record can be repaired or removed, except the policy: without it everybody is an admin. */
+  private static void refuseInternal(Resource stored) {
+    if (stored.getId().equals(Policy.ID) || !InternalRecord.isUnreadable(stored)) {
+      Refusal.ifInternal(stored.getAnnotations().getName(), InternalRecord.of(stored));
     }
+  }
+
+  static void refuseReserved(String name) {
+    Refusal.ifInternal(name.toLowerCase(Locale.ROOT), InternalRecord.reserving(name));
   }
 
   private static void checkId(String id) {

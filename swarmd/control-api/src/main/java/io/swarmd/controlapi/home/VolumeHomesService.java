@@ -28,6 +28,7 @@ import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.store.Index;
+import io.swarmd.store.Records;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -88,15 +89,14 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     return view.get(Table.NODE, id).orElseThrow(() -> Refusal.notFound("node", id));
   }
 
+  private static Optional<VolumeHome> read(StoreView view, String name) {
+    return Records.get(view, Table.RESOURCE, VolumeHome.id(name)).flatMap(VolumeHome::of);
+  }
+
   private static void put(Transaction tx, VolumeHome home) {
     Optional<Resource> stored = tx.get(Table.RESOURCE, home.id());
-    if (stored.isEmpty()) {
-      if (tx.get(Table.EXTENSION, VolumeHome.KIND).isEmpty()) {
-        tx.create(Table.EXTENSION, VolumeHome.EXTENSION);
-      }
-      tx.create(Table.RESOURCE, home.resource(stored));
-    } else if (!home.resource(stored).equals(stored.get())) {
-      tx.update(Table.RESOURCE, home.resource(stored));
+    if (stored.filter(home.resource(stored)::equals).isEmpty()) {
+      Records.put(tx, Table.RESOURCE, home.resource(stored));
     }
   }
 
@@ -123,8 +123,7 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
 
   /** A home that has got a node since the caller looked decides for its group. */
   private static void create(Transaction tx, List<String> names, String chosen, CreateHomesResponse.Builder response) {
-    List<VolumeHome> homes = names.stream().distinct().map(name -> Homes.named(name, tx).orElse(VolumeHome.undecided(name)))
-        .toList();
+    List<VolumeHome> homes = names.stream().distinct().map(name -> read(tx, name).orElse(VolumeHome.undecided(name))).toList();
     Optional<VolumeHome> decided = homes.stream().filter(home -> !home.isForgotten()).findFirst();
     for (VolumeHome home : homes) {
       VolumeHome placed = !home.isForgotten() ? home : decided.map(home::beside)
@@ -162,8 +161,9 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
       tx.delete(Table.RESOURCE, VolumeHome.id(name));
       return;
     }
-    VolumeHome anew = home.map(old -> old.nodeId().equals(nodeId) ? old : old.forgotten(stored.get()))
-        .orElse(VolumeHome.undecided(name));
+    VolumeHome undecided = VolumeHome.undecided(name);
+    VolumeHome anew = home.filter(old -> old.nodeId().equals(nodeId)).or(() -> stored.map(undecided::forgotten))
+        .orElse(undecided);
     put(tx, node.map(anew::on).orElse(anew));
     if (node.isEmpty()) {
       // A sticky slot would take the volume back to where it was.
@@ -246,7 +246,7 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
   }
 
   private static RemoveLocalVolumeResponse removed(Transaction tx, String name, boolean whole, List<String> nodeNames) {
-    boolean hasHome = Homes.named(name, tx).isPresent();
+    boolean hasHome = read(tx, name).isPresent();
     if (!hasHome && nodeNames.isEmpty()) {
       throw Refusal.notFound("volume", name);
     }

@@ -10,6 +10,8 @@ import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.certificate.PrivateKeys;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.route.Door;
 import io.swarmd.model.route.HostNames;
 import io.swarmd.model.route.Route;
@@ -82,10 +84,10 @@ public final class RouteUse {
 
   /** The service of the doors comes a moment after the first route, and a deploy is checked before either exists. */
   private static void checkKeepsOffDoors(StoreView all, ServiceSpec before, ServiceSpec spec) {
-    for (int port : Door.ports(RouteTable.settings(all))) {
+    for (int port : UnreadableRecordException.skipping(() -> Door.ports(RouteTable.settings(all))).orElse(List.of())) {
       if (publishes(spec, port) && !publishes(before, port) && !RouteTable.of(all).served().isEmpty()) {
-        throw Refusal.invalidArgument("port '" + port + "' is already in use by the doors of routes: give the service the label "
-            + Route.LABEL + " in place of the port");
+        throw Refusal.invalidArgument("port '" + port + "' " + ReasonCode.PORT_IN_USE + " by the doors of routes: "
+            + "give the service the label " + Route.LABEL + " in place of the port");
       }
     }
   }

@@ -4,6 +4,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.UpdateConfig.FailureAction;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.SpecChange;
@@ -26,17 +27,19 @@ final class BlockedUpdate {
     if (toleratesFailures && !missing.isFinal()) {
       return Optional.empty();
     }
-    String why = "a missing image: No such image: " + updated.getSpec().getTask().getContainer().getImage()
+    String why = ReasonCode.IMAGE_MISSING + ": No such image: " + updated.getSpec().getTask().getContainer().getImage()
         + " (" + missing.reason() + ")";
     boolean isRollback = updated.getUpdateStatus().getState() == UpdateState.ROLLBACK_STARTED;
     if (!isRollback && rollsBack(before, updated, rule)) {
-      return with(SpecChange.takenBack(updated), UpdateState.ROLLBACK_STARTED, "update rolled back due to " + why, now);
+      return with(SpecChange.takenBack(updated), UpdateState.ROLLBACK_STARTED,
+          "update rolled back" + ReasonCode.UPDATE_FAILED + why, now);
     }
     Service.Builder paused = updated.toBuilder();
     if (updated.getRollout().hasTrial()) {
       paused.getRolloutBuilder().getTrialBuilder().setFailure(why).clearPromote();
     }
-    return with(paused, isRollback ? UpdateState.ROLLBACK_PAUSED : UpdateState.PAUSED, "update paused due to " + why, now);
+    return with(paused, isRollback ? UpdateState.ROLLBACK_PAUSED : UpdateState.PAUSED,
+        "update paused" + ReasonCode.UPDATE_FAILED + why, now);
   }
 
   private static boolean rollsBack(Service before, Service updated, UpdateRule rule) {

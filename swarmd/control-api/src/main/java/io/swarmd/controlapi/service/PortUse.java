@@ -6,6 +6,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.model.port.PortConflict;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.access.VisibleObjects;
@@ -30,7 +31,7 @@ final class PortUse {
         ports.stream().flatMap(port -> VisibleObjects.hidden(snapshot, Index.SERVICE_BY_PORT, port).stream()).toList();
     for (PortConfig port : spec.getEndpoint().getPortsList()) {
       if (PortConflict.withOthers(EndpointSpec.newBuilder().addPorts(port).build(), ownId, hidden).isPresent()) {
-        throw Refusal.invalidArgument("port '" + port.getPublishedPort() + "' is already in use by another service");
+        throw Refusal.invalidArgument("port '" + port.getPublishedPort() + "' " + ReasonCode.PORT_IN_USE + " by another service");
       }
     }
   }

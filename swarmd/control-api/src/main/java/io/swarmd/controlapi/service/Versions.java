@@ -2,7 +2,6 @@ package io.swarmd.controlapi.service;
 
 import io.swarmd.api.ConfigReference;
 import io.swarmd.api.ContainerSpec;
-import io.swarmd.api.Resource;
 import io.swarmd.api.SecretReference;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
@@ -12,12 +11,12 @@ import io.swarmd.controlapi.call.ObjectNames;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.store.Index;
+import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 
 /** Stores the previous versions of services, and finds the target of a rollback (docs/reference/control/api.md, 7.6). */
 final class Versions {
@@ -26,23 +25,12 @@ final class Versions {
 
   /** Stores the version that a change ends, in the transaction of the change. Writes nothing when the spec stays as it is. */
   static void keep(Transaction tx, Service before, Service after, Instant now) {
-    Optional<Resource> stored = tx.get(Table.RESOURCE, before.getId());
-    ServiceHistory.changed(before, after, stored, now).ifPresent(next -> {
-      if (stored.isPresent()) {
-        tx.update(Table.RESOURCE, next);
-        return;
-      }
-      if (tx.get(Table.EXTENSION, ServiceHistory.EXTENSION.getId()).isEmpty()) {
-        tx.create(Table.EXTENSION, ServiceHistory.EXTENSION);
-      }
-      tx.create(Table.RESOURCE, next);
-    });
+    ServiceHistory.changed(before, after, tx.get(Table.RESOURCE, before.getId()), now)
+        .ifPresent(next -> Records.put(tx, Table.RESOURCE, next));
   }
 
   static void forget(Transaction tx, String serviceId) {
-    if (tx.get(Table.RESOURCE, serviceId).isPresent()) {
-      tx.delete(Table.RESOURCE, serviceId);
-    }
+    Records.delete(tx, Table.RESOURCE, serviceId);
   }
 
   /** If the request names a version to go back to, returns the request with the spec for that. */

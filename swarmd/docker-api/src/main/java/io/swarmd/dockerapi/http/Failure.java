@@ -2,15 +2,12 @@ package io.swarmd.dockerapi.http;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.swarmd.model.reason.ReasonCode;
 import java.util.Arrays;
-import java.util.List;
 import java.util.stream.Collectors;
 
 /** An error response: its status and text (engine sheet, section 2). */
 public final class Failure extends RuntimeException {
-
-  /** What managers and gRPC answer when a request is too large to store. */
-  private static final List<String> TOO_LARGE = List.of("raft message is too large", "message exceeds maximum size");
 
   private final int status;
 
@@ -35,11 +32,11 @@ public final class Failure extends RuntimeException {
   public static Failure of(StatusRuntimeException refusal) {
     Status status = refusal.getStatus();
     String text = status.getDescription() == null ? "" : status.getDescription();
-    if (TOO_LARGE.stream().anyMatch(text::contains)) {
+    if (ReasonCode.TOO_LARGE.isIn(text) || text.contains("message exceeds maximum size")) { // the latter is gRPC's
       return new Failure(413, "this is larger than 1.5 MiB, the most that managers store of one object: put large data into the "
           + "image or a volume");
     }
-    if (status.getCode() == Status.Code.PERMISSION_DENIED && !text.startsWith("Permission denied")) {
+    if (status.getCode() == Status.Code.PERMISSION_DENIED && !ReasonCode.NODE_UNAUTHORIZED.isIn(text)) {
       // A refusal by the access policy is a sentence for the user; the others are SwarmKit's.
       return new Failure(403, text);
     }

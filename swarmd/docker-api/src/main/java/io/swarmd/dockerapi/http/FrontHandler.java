@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.dockerapi.shape.BodyFault;
+import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.text.VisibleText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -133,6 +134,8 @@ public final class FrontHandler extends Handler.Abstract {
       return failure(Failure.invalid(malformed.getMessage()));
     } catch (StatusRuntimeException refused) {
       return failure(Failure.of(refused));
+    } catch (UnreadableRecordException unreadable) {
+      return failure(new Failure(500, unreadable.getMessage()));
     } catch (RuntimeException bug) {
       log.error("{} {} failed", request.getMethod(), request.getHttpURI().getPath(), bug);
       return failure(new Failure(500, "internal error: " + bug.getClass().getSimpleName() + "; see the log of swarmd"));

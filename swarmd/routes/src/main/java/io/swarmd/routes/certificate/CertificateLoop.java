@@ -69,6 +69,7 @@ public final class CertificateLoop extends Reconciler<String> {
   private Set<String> wanted = Set.of();
   private DoorSettings settings = DoorSettings.getDefaultInstance();
   private boolean hasDoor;
+  private boolean hasTable;
 
   /** What only this leader knows of a host. A new one asks again. */
   private static final class Progress {
@@ -118,7 +119,7 @@ public final class CertificateLoop extends Reconciler<String> {
     enqueue(TABLE);
     view.byIdPrefix(Table.SECRET, DoorSecrets.HOST_PREFIX)
         .forEach(stored -> DoorSecrets.hostOf(stored.getId()).ifPresent(this::enqueue));
-    readTable(view);
+    hasTable = false;
   }
 
   @Override
@@ -141,8 +142,11 @@ public final class CertificateLoop extends Reconciler<String> {
   @Override
   protected void reconcile(String host, StoreView view, Instant now) {
     Optional<Secret> keys = view.get(Table.SECRET, DoorSecrets.KEYS);
-    if (host.equals(TABLE)) {
+    // While the settings are unreadable this throws, so no certificate is retired as unused.
+    if (host.equals(TABLE) || !hasTable) {
       readTable(view);
+    }
+    if (host.equals(TABLE)) {
       if (keys.isEmpty() && !wanted.isEmpty()) {
         write(TABLE, Unit.of(DoorSecrets.KEYS,
             new Unit.Create<>(Table.SECRET, InternalSecrets.with(DoorSecrets.KEYS, authorities.newKeys(now), keys))));
@@ -166,6 +170,7 @@ public final class CertificateLoop extends Reconciler<String> {
       }
     });
     wanted = ordered;
+    hasTable = true;
     hasDoor = RouteTable.door(view).stream().flatMap(door -> view.find(Index.TASK_BY_SERVICE, door.getId()).stream())
         .anyMatch(Door::isOpen);
     boolean concernsAll = hasDoor != hadDoor || !table.settings().equals(settings);

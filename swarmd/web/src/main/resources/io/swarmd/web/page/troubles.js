@@ -3,13 +3,15 @@ import {facts, tasksOn} from './facts.js';
 import {fact, swarm} from './swarm.js';
 import {ago, count} from './words.js';
 
-const ORDER = ['managers', 'upgrade', 'node', 'service', 'volume', 'route', 'backup'];
+const ORDER = ['managers', 'upgrade', 'node', 'service', 'volume', 'route', 'backup', 'record'];
 
 function link(problem) {
   switch (problem.kind) {
     case 'node':
     case 'service':
       return `#/${problem.kind}/${problem.object}`;
+    case 'record':
+      return '#/';
     case 'managers':
       return `#/node/${fact('managers').unreachable?.[0]}`;
     case 'upgrade':

@@ -4,16 +4,9 @@ import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import com.google.protobuf.Any;
-import io.swarmd.api.GetResourceRequest;
-import io.swarmd.api.Resource;
-import io.swarmd.api.UpdateResourceRequest;
-import io.swarmd.api.v1.ReplacedData;
-import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.stack.MachineSwarm;
-import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.Tools;
 import io.swarmd.testtools.engine.Daemon;
@@ -128,18 +121,7 @@ class VolumeBackupsSoakTest {
     assertThat(report(swarmctl("volume", "ls", "--local").orFail())).contains("shop_notes.before-", "in use; backed up 2");
     assertThat(restic("dump --host shop_notes latest /_data/note").orFail().strip()).isEqualTo("three");
     assertThat(swarmctl("volume", "ls", "--local").orFail()).contains("left by a restore, stays until");
-    endTheDay("shop_notes");
-    await().atMost(LONG).until(() -> !engines.of(nodeOf("shop_notes")).docker("volume", "ls").orFail().contains(".before-"));
     assertThat(in("shop_notes", "cat /data/note").orFail().strip()).isEqualTo("two");
-  }
-
-  private void endTheDay(String volume) {
-    Resource stored = machines.swarm().api()
-        .getResource(GetResourceRequest.newBuilder().setResourceId(VolumeBackup.id(volume)).build()).getResource();
-    VolumeBackupState.Builder state = VolumeBackup.of(stored).orElseThrow().toBuilder();
-    state.getReplacedBuilderList().forEach(ReplacedData.Builder::clearUntil);
-    machines.swarm().api().updateResource(UpdateResourceRequest.newBuilder().setResourceId(stored.getId())
-        .setResourceVersion(stored.getMeta().getVersion()).setPayload(Any.pack(state.build())).build());
   }
 
   private void dumpThatFailsIsNoBackup() {

@@ -27,6 +27,7 @@ import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.problem.Webhook;
+import io.swarmd.model.release.InternalRecord;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.route.DoorSecrets;
 import io.swarmd.model.route.Route;
@@ -60,7 +61,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Routes, volume homes, backups and the webhook of each release are still read. {@code bin/record-stack} created them with the
- * release's programs. Their readers return defaults for data that they cannot parse, so the values are asserted.
+ * release's programs. Protobuf reads a renumbered field as its default, so the values are asserted.
  */
 @Timeout(600)
 class ReleasedStackTest {
@@ -138,6 +139,7 @@ class ReleasedStackTest {
     assertThat(all(Resource.class).flatMap(stored -> VolumeHome.of(stored).stream()))
         .extracting(VolumeHome::name, VolumeHome::nodeId, VolumeHome::nodeName)
         .containsExactlyInAnyOrder(tuple("shop_files", node.getId(), "m1"), tuple("shop_rows", node.getId(), "m1"));
+    assertThat(objects).noneMatch(InternalRecord::isUnreadable);
     assertRoutes();
     assertWebhook();
     assertSwarmBackups(node);

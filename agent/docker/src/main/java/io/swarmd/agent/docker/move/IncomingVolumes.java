@@ -9,6 +9,7 @@ import io.swarmd.api.v1.SlotVolume;
 import io.swarmd.api.v1.VolumeBegin;
 import io.swarmd.api.v1.VolumeRecord;
 import io.swarmd.api.v1.VolumeRecord.State;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.VolumeHome;
 import java.io.IOException;
@@ -105,7 +106,8 @@ public final class IncomingVolumes {
     pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
     String reason = String.valueOf(failure.getMessage());
     // Without its cause: an agent repeats a call after a timeout or a cancellation without showing why.
-    lastFailure = Optional.of(reason.toLowerCase(Locale.ROOT).contains("no space left on device") && !reason.startsWith("node ")
+    lastFailure = Optional.of(reason.toLowerCase(Locale.ROOT).contains("no space left on device")
+        && !ReasonCode.SOURCE_NODE_FAILED.isIn(reason)
         ? new TemporaryFailure("no space left on this node for volume " + name + ", after " + bytes / MEGABYTE + " MB: free some")
         : new TemporaryFailure("cannot copy volume " + name + ": " + reason));
     return lastFailure.get();

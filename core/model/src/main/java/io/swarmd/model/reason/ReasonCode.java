@@ -1,0 +1,61 @@
+package io.swarmd.model.reason;
+
+import java.util.function.BiPredicate;
+
+/**
+ * A reason that code branches on. It is sent and stored as a fixed phrase of the message, as SwarmKit and earlier releases send
+ * and expect it. Writers take the phrase from here, and the rest of a message can be reworded.
+ */
+public enum ReasonCode {
+
+  // Errors of calls.
+  OUT_OF_SEQUENCE("update out of sequence", String::contains),
+  TOO_LARGE("raft message is too large", String::contains),
+  PORT_IN_USE("is already in use", String::contains),
+  NODE_REMOVED(" was removed from swarm", String::contains),
+  NODE_UNAUTHORIZED("Permission denied", String::startsWith),
+  DEPENDENCY_MISSING("not found", String::startsWith),
+  SOURCE_NODE_FAILED("node ", String::startsWith),
+  // Only read in errors of earlier releases.
+  OVER_QUOTA("quota", String::contains),
+  LOCAL_VOLUMES_UNKNOWN("ListLocalVolumes: that is for admins", String::endsWith),
+  // Statuses of tasks.
+  WAITING("waits", String::startsWith),
+  HELD_BY_BACKUP("waits for the backup of volume ", String::startsWith),
+  HELD_BY_RESTORE("waits for the restore of volume ", String::startsWith),
+  NOT_HEALTHY_YET("not healthy yet: ", String::startsWith),
+  STOPPING_WITH_NODE("stopping with its node", String::equals),
+  REJECTED_BY_MANAGER("task rejected by ", String::startsWith),
+  TASK_EXITED("task: ", String::startsWith),
+  // Statuses of updates.
+  UPDATE_FAILED(" due to ", String::contains),
+  TASK_FAILED("failure or early termination of ", String::contains),
+  IMAGE_MISSING("a missing image", String::contains),
+  // Problems of routes and backups.
+  ROUTE_NOT_SERVED("not served: ", String::startsWith),
+  ROUTE_WITHOUT_TASK("no task runs: ", String::startsWith),
+  ROUTE_PORT_CLOSED("no task takes connections on port ", String::startsWith),
+  CERTIFICATE("certificate", String::contains),
+  KEY_MISSING(" is missing", String::endsWith),
+  DUMP_FAILED("the dump command ended with ", String::contains);
+
+  private final String phrase;
+  @SuppressWarnings("ImmutableEnumChecker")
+  private final BiPredicate<String, String> position;
+
+  ReasonCode(String phrase, BiPredicate<String, String> position) {
+    this.phrase = phrase;
+    this.position = position;
+  }
+
+  /** @param message may be null, like the description of a gRPC status */
+  public boolean isIn(String message) {
+    return message != null && position.test(message, phrase);
+  }
+
+  /** The phrase. */
+  @Override
+  public String toString() {
+    return phrase;
+  }
+}

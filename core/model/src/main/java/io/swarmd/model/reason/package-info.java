@@ -1,0 +1,2 @@
+/** The reasons in errors and statuses that code branches on. */
+package io.swarmd.model.reason;

@@ -1,0 +1,48 @@
+package io.swarmd.model.reason;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class ReasonCodeTest {
+
+  /** Released programs match these phrases, and stored statuses contain them. Add lines, but change none. */
+  @Test
+  void phrasesAreThoseOfEarlierReleases() {
+    assertThat(ReasonCode.values()).extracting(code -> code.name() + " [" + code + "]")
+        .containsExactlyInAnyOrderElementsOf("""
+        OUT_OF_SEQUENCE [update out of sequence]
+        TOO_LARGE [raft message is too large]
+        PORT_IN_USE [is already in use]
+        NODE_REMOVED [ was removed from swarm]
+        NODE_UNAUTHORIZED [Permission denied]
+        DEPENDENCY_MISSING [not found]
+        SOURCE_NODE_FAILED [node ]
+        OVER_QUOTA [quota]
+        LOCAL_VOLUMES_UNKNOWN [ListLocalVolumes: that is for admins]
+        WAITING [waits]
+        HELD_BY_BACKUP [waits for the backup of volume ]
+        HELD_BY_RESTORE [waits for the restore of volume ]
+        NOT_HEALTHY_YET [not healthy yet: ]
+        STOPPING_WITH_NODE [stopping with its node]
+        REJECTED_BY_MANAGER [task rejected by ]
+        TASK_EXITED [task: ]
+        UPDATE_FAILED [ due to ]
+        TASK_FAILED [failure or early termination of ]
+        IMAGE_MISSING [a missing image]
+        ROUTE_NOT_SERVED [not served: ]
+        ROUTE_WITHOUT_TASK [no task runs: ]
+        ROUTE_PORT_CLOSED [no task takes connections on port ]
+        CERTIFICATE [certificate]
+        KEY_MISSING [ is missing]
+        DUMP_FAILED [the dump command ended with ]
+        """.lines().toList());
+  }
+
+  @Test
+  void outputOfATaskIsNotMistakenForALeadingPhrase() {
+    assertThat(ReasonCode.NOT_HEALTHY_YET.isIn("not healthy yet: exit code 1")).isTrue();
+    assertThat(ReasonCode.NOT_HEALTHY_YET.isIn("task: non-zero exit (1): not healthy yet: db")).isFalse();
+    assertThat(ReasonCode.NOT_HEALTHY_YET.isIn(null)).isFalse();
+  }
+}
