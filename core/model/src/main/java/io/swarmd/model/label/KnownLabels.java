@@ -119,7 +119,7 @@ public final class KnownLabels {
       schedule(Schedule.ZONE, "`Europe/Berlin`", "time zone of the schedule"),
       schedule(Schedule.OVERLAP, "`skip`, `replace`", "what happens if the last run is still going"),
       schedule(Schedule.LATE, "`1h`", "how late a missed run may start"),
-      service(TimeLimit.LABEL, "`10m`", "fails a job's run that [takes longer](../services/schedules.md#time-limits)")
+      service(TimeLimit.LABEL, "`10m`", "fails a job's run that [takes longer](../services/schedules.md#timeouts)")
           .members(FREE).since(Release.FOURTH, MANAGERS).validatedBy(TimeLimit::validate),
       service(Sticky.LABEL, "`true`, `move`, `false`", "keeps each slot [with its data](../services/sticky.md)")
           .members(CHECKED).since(THIRD, MANAGERS).unversioned().validatedBy(Sticky::validate),
@@ -164,7 +164,7 @@ public final class KnownLabels {
       new Label(BackupLabels.HOW, Target.VOLUME, "`stop`, `live`, `pg_dumpall -U postgres`", "how it is saved"),
       new Label(RELAY, Target.NODE, SWITCH, "forwards encrypted traffic between nodes that cannot reach each other"),
       new Label(PruneRecord.LABEL, Target.NODE, SWITCH,
-          "`false` keeps [old images](../services/images.md#when-a-disk-fills) when its disk fills; on the cluster, "
+          "`false` keeps [old images](../services/images.md#automatic-pruning) when its disk fills; on the cluster, "
               + "for all nodes"),
       new Label(RegistryLogin.LABEL, Target.SECRET, "`ghcr.io`", "makes the secret the swarm's login for this registry"),
 
