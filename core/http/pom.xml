@@ -16,6 +16,12 @@
       <artifactId>proto</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- Only MessageParser and its callers need it, so swarmctl goes without. -->
+    <dependency>
+      <groupId>org.eclipse.jetty</groupId>
+      <artifactId>jetty-http</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>io.swarmd</groupId>
       <artifactId>test-tools</artifactId>

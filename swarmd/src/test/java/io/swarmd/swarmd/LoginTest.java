@@ -25,7 +25,7 @@ import io.swarmd.api.v1.User;
 import io.swarmd.api.v1.UserCA;
 import io.swarmd.dockerapi.login.FakeProvider;
 import io.swarmd.dockerapi.login.FakeProvider.Dialect;
-import io.swarmd.http.ProviderClient;
+import io.swarmd.http.OutboundClient;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.certificate.CertificateChain;
 import io.swarmd.identity.certificate.CertificateRequest;
@@ -131,8 +131,8 @@ class LoginTest {
     AccessGrpc.newBlockingStub(node.manager()).removePolicy(RemovePolicyRequest.getDefaultInstance());
   }
 
-  private static ProviderClient.Answer anonymous(String path) throws IOException {
-    try (ProviderClient client = new ProviderClient(Files.readString(authority.file("ca.pem")))) {
+  private static OutboundClient.Answer anonymous(String path) throws IOException {
+    try (OutboundClient client = new OutboundClient(Files.readString(authority.file("ca.pem")))) {
       return client.get("https://" + address + path);
     }
   }

@@ -1,5 +1,6 @@
 package io.swarmd.images;
 
+import io.swarmd.http.HttpMessages;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -59,7 +59,7 @@ final class HttpsProxy extends ProxySelector {
   }
 
   boolean isFor(URI url) {
-    return !ProviderClient.isLoopback(url.getHost()) && exceptions.stream().noneMatch(entry -> matches(entry, url));
+    return !OutboundClient.isLoopback(url.getHost()) && exceptions.stream().noneMatch(entry -> matches(entry, url));
   }
 
   /** The value of the header {@code Proxy-Authorization}. */

@@ -24,7 +24,7 @@ import io.swarmd.api.v1.VolumeHomesGrpc;
 import io.swarmd.api.v1.WaitingGrpc;
 import io.swarmd.model.text.CommaSeparated;
 import io.swarmd.model.text.VisibleText;
-import io.swarmd.swarmctl.text.Durations;
+import io.swarmd.model.time.Durations;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;

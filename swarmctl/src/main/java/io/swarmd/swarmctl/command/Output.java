@@ -8,7 +8,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.JsonFormat;
 import io.swarmd.model.template.Value;
-import io.swarmd.swarmctl.text.Durations;
+import io.swarmd.model.time.Durations;
 import io.swarmd.swarmctl.text.Times;
 import java.time.Duration;
 import java.util.LinkedHashMap;

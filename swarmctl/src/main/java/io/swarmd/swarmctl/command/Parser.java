@@ -2,7 +2,7 @@ package io.swarmd.swarmctl.command;
 
 import io.swarmd.model.text.ClosestWord;
 import io.swarmd.model.text.PastedText;
-import io.swarmd.swarmctl.text.Durations;
+import io.swarmd.model.time.Durations;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.swarmd.swarmctl.connection;
 
-import io.swarmd.http.ProviderClient;
+import io.swarmd.http.OutboundClient;
 import io.swarmd.model.certificate.CertificateText;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
@@ -168,8 +168,8 @@ public final class ApiEndpoint {
       return host.startsWith(UNIX) ? openUnix() : openTcp(context);
     } catch (IOException failed) {
       throw new IOException("cannot connect to " + host + ": "
-          + (failed instanceof UnknownHostException ? "the host is not known" : ProviderClient.reason(failed))
-          + (ProviderClient.isDistrust(failed) ? ": see --tlscacert of 'swarmctl login'" : ""), failed);
+          + (failed instanceof UnknownHostException ? "the host is not known" : OutboundClient.reason(failed))
+          + (OutboundClient.isDistrust(failed) ? ": see --tlscacert of 'swarmctl login'" : ""), failed);
     }
   }
 
@@ -208,7 +208,7 @@ public final class ApiEndpoint {
       Path authorities = certificates.resolve(AUTHORITIES);
       try {
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(identity(), ProviderClient.trusting(Files.exists(authorities) ? readCertificates(authorities) : ""), null);
+        context.init(identity(), OutboundClient.trusting(Files.exists(authorities) ? readCertificates(authorities) : ""), null);
         tls = context;
       } catch (GeneralSecurityException unusable) {
         throw new IOException("the certificates in " + certificates + " cannot be used: " + unusable.getMessage(), unusable);

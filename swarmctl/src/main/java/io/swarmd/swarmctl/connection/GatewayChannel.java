@@ -10,7 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.swarmd.http.ProviderClient;
+import io.swarmd.http.OutboundClient;
 import io.swarmd.proto.CallFrame;
 import io.swarmd.proto.CallFrame.Kind;
 import io.swarmd.swarmctl.connection.ApiEndpoint.Connection;
@@ -190,7 +190,7 @@ final class GatewayChannel extends Channel {
       } catch (IOException broken) {
         boolean refused = broken instanceof SSLException && String.valueOf(broken.getMessage()).contains("cert");
         throw new IOException(endpoint.host() + " ended the connection: " + (refused ? endpoint.loginAdvice()
-            : broken instanceof EOFException ? "it may be stopping, or your rights have changed" : ProviderClient.reason(broken)),
+            : broken instanceof EOFException ? "it may be stopping, or your rights have changed" : OutboundClient.reason(broken)),
             broken);
       }
     }

@@ -5,7 +5,7 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import io.swarmd.api.v1.IssueUserCertificateRequest;
 import io.swarmd.api.v1.LoginProvider;
-import io.swarmd.http.ProviderClient;
+import io.swarmd.http.OutboundClient;
 import io.swarmd.model.digest.Sha256;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
@@ -28,11 +28,11 @@ final class DeviceFlow {
 
   private final Invocation in;
   private final LoginProvider provider;
-  private final ProviderClient client;
+  private final OutboundClient client;
   /** Of PKCE, which some providers demand here too. The others ignore it. */
   private final String verifier;
 
-  private DeviceFlow(Invocation in, LoginProvider provider, ProviderClient client) {
+  private DeviceFlow(Invocation in, LoginProvider provider, OutboundClient client) {
     this.in = in;
     this.provider = provider;
     this.client = client;
@@ -47,7 +47,7 @@ final class DeviceFlow {
       throw new CommandException("the provider " + provider.getIssuer() + " does not offer the device flow: if it has one, "
           + "name its address in the policy, as oidc.device_authorization_endpoint");
     }
-    try (ProviderClient client = new ProviderClient(provider.getCaCertificates())) {
+    try (OutboundClient client = new OutboundClient(provider.getCaCertificates())) {
       DeviceFlow flow = new DeviceFlow(in, provider, client);
       return flow.await(flow.start());
     }
@@ -110,12 +110,12 @@ final class DeviceFlow {
       case "access_denied", "authorization_declined" -> "the login was denied at the provider";
       case "invalid_client", "unauthorized_client" -> "the provider does not accept the client " + provider.getClientId()
           + ": it must be allowed the device flow, and be a public client or have oidc.client_secret in the policy";
-      default -> "the provider rejects the login: " + (error.isEmpty() ? "it gave no reason" : ProviderClient.shown(error));
-    }) + (detail.isEmpty() ? "" : " (" + ProviderClient.shown(detail) + ")"));
+      default -> "the provider rejects the login: " + (error.isEmpty() ? "it gave no reason" : OutboundClient.shown(error));
+    }) + (detail.isEmpty() ? "" : " (" + OutboundClient.shown(detail) + ")"));
   }
 
   private Struct post(String url, Map<String, String> form) throws IOException {
-    ProviderClient.Answer answer = client.post(url, ProviderClient.asClient(provider, form));
+    OutboundClient.Answer answer = client.post(url, OutboundClient.asClient(provider, form));
     try {
       Struct json = DockerContext.parse(answer.body());
       if (answer.status() == 200 || (answer.status() < 500 && json.containsFields("error"))) {

@@ -6,7 +6,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.swarmd.api.v1.IssueUserCertificateRequest;
 import io.swarmd.api.v1.IssueUserCertificateResponse;
 import io.swarmd.api.v1.LoginProvider;
-import io.swarmd.http.ProviderClient;
+import io.swarmd.http.OutboundClient;
 import io.swarmd.model.text.PastedText;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.swarmctl.command.ArgumentRule;
@@ -119,8 +119,8 @@ public final class LoginCommands {
   private static <B extends Message.Builder> B ask(String host, String authorities, String body, B answer) throws IOException {
     String server = host.substring(ApiEndpoint.TCP.length());
     String url = "https://" + server + PATH;
-    try (ProviderClient client = ProviderClient.forManager(authorities)) {
-      ProviderClient.Answer got = body.isEmpty() ? client.get(url) : client.post(url, "application/json", body);
+    try (OutboundClient client = OutboundClient.forManager(authorities)) {
+      OutboundClient.Answer got = body.isEmpty() ? client.get(url) : client.post(url, "application/json", body);
       if (got.status() != 200) {
         String message = DockerContext.text(DockerContext.parse(got.body()), "message");
         throw new CommandException(message.isEmpty() || message.equals("page not found") ? noLogin(server) : message);
@@ -133,8 +133,8 @@ public final class LoginCommands {
       if (failed.getCause() == null || failed.getCause().getCause() == null) {
         throw failed;
       }
-      String reason = ProviderClient.reason(failed);
-      if (ProviderClient.isDistrust(failed)) {
+      String reason = OutboundClient.reason(failed);
+      if (OutboundClient.isDistrust(failed)) {
         throw new CommandException(server + ": " + reason + ": give the certificate of its CA with --tlscacert, and use a host "
             + "name that its certificate has");
       }

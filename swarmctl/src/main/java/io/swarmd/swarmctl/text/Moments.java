@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl.text;
 
+import io.swarmd.model.time.Durations;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;

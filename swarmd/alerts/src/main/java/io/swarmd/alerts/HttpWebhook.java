@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarmd.api.v1.Notice;
 import io.swarmd.api.v1.Problem;
 import io.swarmd.api.v1.WebhookSettings;
-import io.swarmd.http.ProviderClient;
+import io.swarmd.http.OutboundClient;
 import io.swarmd.model.time.WireTime;
 import java.io.IOException;
 import java.io.InputStream;
@@ -68,7 +68,7 @@ public record HttpWebhook(Executor workers, Duration timeout) implements Webhook
       request.header("Authorization",
           "Basic " + Base64.getEncoder().encodeToString(url.getUserInfo().getBytes(StandardCharsets.UTF_8)));
     }
-    try (ProviderClient client = new ProviderClient(to.getCa())) {
+    try (OutboundClient client = new OutboundClient(to.getCa())) {
       HttpResponse<InputStream> response = client.http().send(request.build(), BodyHandlers.ofInputStream());
       response.body().close();
       int status = response.statusCode();
@@ -76,7 +76,7 @@ public record HttpWebhook(Executor workers, Duration timeout) implements Webhook
     } catch (HttpTimeoutException late) {
       return Optional.of(url.getHost() + " does not answer within " + timeout.toSeconds() + " s");
     } catch (IOException failed) {
-      return Optional.of(url.getHost() + ": " + ProviderClient.reason(failed));
+      return Optional.of(url.getHost() + ": " + OutboundClient.reason(failed));
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
       return Optional.of("the manager stops");

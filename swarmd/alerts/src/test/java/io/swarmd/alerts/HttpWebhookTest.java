@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.swarmd.api.v1.Notice;
 import io.swarmd.api.v1.WebhookSettings;
-import io.swarmd.http.ProviderClient;
+import io.swarmd.http.OutboundClient;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.problem.Webhook;
 import io.swarmd.testtools.Needs;
@@ -88,7 +88,7 @@ class HttpWebhookTest {
     String address = "127.0.0.1:" + Ports.free();
     Process ntfy = new ProcessBuilder("ntfy", "serve", "--listen-http", address).redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
-    try (ProviderClient client = new ProviderClient("")) {
+    try (OutboundClient client = new OutboundClient("")) {
       Waits.await().untilAsserted(() -> assertThat(send("http://" + address + "/alerts")).isEmpty());
       assertThat(json.readTree(client.get("http://" + address + "/alerts/json?poll=1").body()).get("message").asText()
           .replace("\u2060", "")).isEqualTo(TEXT);

@@ -18,7 +18,7 @@ import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.route.RouteUse;
-import io.swarmd.http.ProviderClient;
+import io.swarmd.http.OutboundClient;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.address.IpAddress;
@@ -180,7 +180,7 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
   /** The message does not repeat the address, which may hold a password. */
   private static void checkAddress(String name, String url) {
     try {
-      require(url.isEmpty() || (ProviderClient.address(url).getRawQuery() == null && !url.contains("#")), name,
+      require(url.isEmpty() || (OutboundClient.address(url).getRawQuery() == null && !url.contains("#")), name,
           "cannot have ? or #");
     } catch (IOException wrong) {
       throw Refusal.invalidArgument(name + " must be an address that begins with https://");

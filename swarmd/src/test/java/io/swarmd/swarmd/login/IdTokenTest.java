@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarmd.api.v1.OidcProvider;
 import io.swarmd.api.v1.User;
 import io.swarmd.dockerapi.login.FakeProvider;
-import io.swarmd.http.ProviderClient;
+import io.swarmd.http.OutboundClient;
 import io.swarmd.identity.oidc.OpenIdProvider;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
@@ -161,7 +161,7 @@ class IdTokenTest {
     assertUnusable("the provider calls itself other");
     fake.answer(DISCOVERY, "{\"issuer\": \"%s\", \"jwks_uri\": \"ftp://127.0.0.1/keys\"}".formatted(fake.issuer()));
     assertUnusable("is not an https URL");
-    assertThatThrownBy(() -> ProviderClient.address("http://example.org")).hasMessageContaining("not an https");
+    assertThatThrownBy(() -> OutboundClient.address("http://example.org")).hasMessageContaining("not an https");
   }
 
   @Test

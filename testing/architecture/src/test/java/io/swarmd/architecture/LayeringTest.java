@@ -3,6 +3,7 @@ package io.swarmd.architecture;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -144,7 +145,8 @@ class LayeringTest {
 
   @ArchTest static final ArchRule imagesKnowNoOther =
       noClasses().that().resideInAPackage("io.swarmd.images..")
-          .should().dependOnClassesThat(resideInAPackage("io.swarmd..").and(resideOutsideOfPackage("io.swarmd.images..")))
+          .should().dependOnClassesThat(resideInAPackage("io.swarmd..")
+              .and(resideOutsideOfPackages("io.swarmd.images..", "io.swarmd.http..")))
           .because("it handles files and HTTP, and nothing of the cluster");
 
   @ArchTest static final ArchRule onlyTheDockerExecutorHandlesImages =

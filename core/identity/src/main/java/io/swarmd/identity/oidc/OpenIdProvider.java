@@ -11,7 +11,7 @@ import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.CheckIdTokenResponse;
 import io.swarmd.api.v1.LoginProvider;
 import io.swarmd.api.v1.OidcProvider;
-import io.swarmd.http.ProviderClient;
+import io.swarmd.http.OutboundClient;
 import io.swarmd.loop.Environment;
 import java.io.IOException;
 import java.text.ParseException;
@@ -89,7 +89,7 @@ public final class OpenIdProvider {
   }
 
   private JsonNode userInfo(String url, String accessToken, JsonNode token) throws IOException {
-    try (ProviderClient client = new ProviderClient(settings.getCaCertificates())) {
+    try (OutboundClient client = new OutboundClient(settings.getCaCertificates())) {
       JsonNode info = json(url, client.get(url, accessToken));
       // Otherwise a user could add the access token of somebody else.
       if (!token.path("sub").isTextual() || !token.path("sub").equals(info.path("sub"))) {
@@ -133,11 +133,11 @@ public final class OpenIdProvider {
   }
 
   private Fetched fetch() throws IOException {
-    try (ProviderClient client = new ProviderClient(settings.getCaCertificates())) {
+    try (OutboundClient client = new OutboundClient(settings.getCaCertificates())) {
       JsonNode document = read(client, settings.getIssuer().replaceFirst("/$", "") + "/.well-known/openid-configuration");
       if (!settings.getIssuer().equals(document.path("issuer").textValue())) {
         throw new IOException("the policy has the issuer " + settings.getIssuer() + ", but the provider calls itself "
-            + ProviderClient.shown(document.path("issuer").asText()));
+            + OutboundClient.shown(document.path("issuer").asText()));
       }
       String keys = endpoint(document, "jwks_uri");
       if (keys.isEmpty()) {
@@ -167,14 +167,14 @@ public final class OpenIdProvider {
 
   private static String endpoint(JsonNode document, String name) throws IOException {
     String url = document.path(name).asText("");
-    return url.isEmpty() ? url : ProviderClient.address(url).toString();
+    return url.isEmpty() ? url : OutboundClient.address(url).toString();
   }
 
-  private static JsonNode read(ProviderClient client, String url) throws IOException {
+  private static JsonNode read(OutboundClient client, String url) throws IOException {
     return json(url, client.get(url));
   }
 
-  private static JsonNode json(String url, ProviderClient.Answer answer) throws IOException {
+  private static JsonNode json(String url, OutboundClient.Answer answer) throws IOException {
     if (answer.status() != 200) {
       throw new IOException(url + " answers with the status " + answer.status());
     }

@@ -2,10 +2,10 @@ package io.swarmd.swarmctl.service.option;
 
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateConfig;
+import io.swarmd.model.time.Durations;
 import io.swarmd.model.update.UpdateRule;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.UsageException;
-import io.swarmd.swarmctl.text.Durations;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;

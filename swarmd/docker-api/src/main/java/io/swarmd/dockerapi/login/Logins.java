@@ -21,7 +21,7 @@ import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.RequestUser;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.dockerapi.http.Target;
-import io.swarmd.http.ProviderClient;
+import io.swarmd.http.OutboundClient;
 import io.swarmd.model.access.LoginCertificate;
 import io.swarmd.proto.AuditReporter;
 import io.swarmd.proto.CallingUser;
@@ -76,7 +76,7 @@ public final class Logins extends Handler.Abstract {
 
   /** For calls in which the leader may ask the provider. */
   private LoginGrpc.LoginBlockingStub patientManager() {
-    return manager().withDeadlineAfter(ProviderClient.LEADER_TIMEOUT);
+    return manager().withDeadlineAfter(OutboundClient.LEADER_TIMEOUT);
   }
 
   private Reply provider() {

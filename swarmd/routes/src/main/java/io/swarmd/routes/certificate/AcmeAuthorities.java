@@ -4,7 +4,7 @@ import io.swarmd.api.v1.DoorKeys;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.api.v1.IssuedChain;
-import io.swarmd.http.ProviderClient;
+import io.swarmd.http.OutboundClient;
 import io.swarmd.identity.certificate.CertificateChain;
 import io.swarmd.identity.certificate.LocalHostAuthority;
 import io.swarmd.identity.certificate.Pem;
@@ -214,7 +214,7 @@ public final class AcmeAuthorities implements HostAuthorities {
         .filter(challenge -> challenge.getError().isPresent()).findFirst();
     String advice = failed.map(challenge -> switch (challenge.getType()) {
       case PERSISTENT -> "add the DNS record _validation-persist." + domain + " TXT \""
-          + ProviderClient.shown(challenge.getJSON().get("issuer-domain-names").asArray().get(0).asString()) + "; accounturi="
+          + OutboundClient.shown(challenge.getJSON().get("issuer-domain-names").asArray().get(0).asString()) + "; accounturi="
           + login.getAccountLocation() + "; policy=wildcard\"; ";
       case Dns01Challenge.TYPE -> "check the DNS hook; ";
       default -> "port 80 of " + domain + " has to lead to the swarm's nodes; ";
@@ -224,7 +224,7 @@ public final class AcmeAuthorities implements HostAuthorities {
   }
 
   private static String says(Problem problem) {
-    return "the CA says: " + ProviderClient.shown(problem.toString());
+    return "the CA says: " + OutboundClient.shown(problem.toString());
   }
 
   @Override
@@ -245,7 +245,7 @@ public final class AcmeAuthorities implements HostAuthorities {
   private synchronized Login login(Account account) throws AcmeException, GeneralSecurityException, IOException {
     if (last.filter(known -> known.account().equals(account)).isEmpty()) {
       DoorSettings settings = account.settings();
-      HttpClient client = new ProviderClient(settings.getAcmeCa()).http();
+      HttpClient client = new OutboundClient(settings.getAcmeCa()).http();
       Session session = new Session(URI.create(DoorSecrets.acmeUrl(settings)), new GenericAcmeProvider() {
         @Override
         public HttpClient createHttpClient(NetworkSettings unused) {

@@ -1,6 +1,6 @@
 package io.swarmd.routes.certificate;
 
-import io.swarmd.http.ProviderClient;
+import io.swarmd.http.OutboundClient;
 import io.swarmd.routes.certificate.HostAuthorities.Failure;
 import io.swarmd.routes.certificate.HostAuthorities.Reach;
 import java.io.IOException;
@@ -66,7 +66,7 @@ final class HostRequests {
       request.header("Authorization",
           "Basic " + Base64.getEncoder().encodeToString(address.getUserInfo().getBytes(StandardCharsets.UTF_8)));
     }
-    try (ProviderClient client = new ProviderClient("")) {
+    try (OutboundClient client = new OutboundClient("")) {
       int status = client.http().send(request.build(), BodyHandlers.discarding()).statusCode();
       if (status / 100 != 2) {
         throw new Failure("the DNS hook answers " + status, true, Optional.empty());
@@ -88,6 +88,6 @@ final class HostRequests {
   /** Java's HTTP client gives its most common failures no message. */
   static String reason(Throwable failure) {
     return failure instanceof UnresolvedAddressException ? "its name has no address"
-        : failure.getMessage() == null ? "no connection" : ProviderClient.shown(failure.getMessage());
+        : failure.getMessage() == null ? "no connection" : OutboundClient.shown(failure.getMessage());
   }
 }

@@ -18,7 +18,7 @@ import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
-import io.swarmd.http.ProviderClient;
+import io.swarmd.http.OutboundClient;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.digest.Sha256;
 import java.io.IOException;
@@ -107,14 +107,14 @@ final class ProviderLogin {
   /** The browser knows the page's address, also behind a tunnel or a proxy. The provider accepts only those that it was given. */
   private static String redirect(Call call) {
     try {
-      return ProviderClient.address(call.body().path("redirect").asText()).toString();
+      return OutboundClient.address(call.body().path("redirect").asText()).toString();
     } catch (IOException unusable) {
       throw Failure.invalid("redirect: " + unusable.getMessage());
     }
   }
 
   private LoginGrpc.LoginBlockingStub leader() {
-    return LoginGrpc.newBlockingStub(own.channel().get()).withDeadlineAfter(ProviderClient.LEADER_TIMEOUT);
+    return LoginGrpc.newBlockingStub(own.channel().get()).withDeadlineAfter(OutboundClient.LEADER_TIMEOUT);
   }
 
   private LoginProvider endpoints(OidcProvider settings) {
@@ -131,7 +131,7 @@ final class ProviderLogin {
     LoginProvider provider = endpoints(settings);
     String endpoint = provider.getAuthorizationEndpoint();
     try {
-      ProviderClient.address(endpoint); // the browser goes there
+      OutboundClient.address(endpoint); // the browser goes there
     } catch (IOException unusable) {
       throw new Failure(502, "the provider has no usable authorization_endpoint: " + unusable.getMessage());
     }
@@ -184,8 +184,8 @@ final class ProviderLogin {
 
   /** Exchanges the code for tokens. */
   private CheckIdTokenRequest redeem(LoginProvider provider, String code, String redirect, Attempt attempt, User stranger) {
-    try (ProviderClient client = new ProviderClient(provider.getCaCertificates())) {
-      JsonNode answer = JSON.readTree(client.post(provider.getTokenEndpoint(), ProviderClient.asClient(provider, Map.of(
+    try (OutboundClient client = new OutboundClient(provider.getCaCertificates())) {
+      JsonNode answer = JSON.readTree(client.post(provider.getTokenEndpoint(), OutboundClient.asClient(provider, Map.of(
           "grant_type", "authorization_code", "code", code, "redirect_uri", redirect,
           "code_verifier", attempt.verifier))).body());
       if (answer.hasNonNull("error")) {
@@ -205,7 +205,7 @@ final class ProviderLogin {
 
   private static String error(JsonNode answer) {
     String more = answer.path("error_description").asText("");
-    return ProviderClient.shown(answer.path("error").asText() + (more.isEmpty() ? "" : " (" + more + ")"));
+    return OutboundClient.shown(answer.path("error").asText() + (more.isEmpty() ? "" : " (" + more + ")"));
   }
 
   private Failure refuse(User user, int status, String why) {

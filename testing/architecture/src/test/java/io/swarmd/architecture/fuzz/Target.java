@@ -14,7 +14,7 @@ import io.swarmd.compose.project.Project;
 import io.swarmd.compose.variables.EnvFile;
 import io.swarmd.gossip.wire.Envelopes;
 import io.swarmd.gossip.wire.Malformed;
-import io.swarmd.images.HttpMessages;
+import io.swarmd.http.HttpMessages;
 import io.swarmd.model.access.PolicyRules;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.route.Route;

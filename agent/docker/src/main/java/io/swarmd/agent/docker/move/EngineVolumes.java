@@ -11,7 +11,7 @@ import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.system.SystemCalls;
 import io.swarmd.api.v1.SlotVolume;
 import io.swarmd.api.v1.VolumeListing;
-import io.swarmd.images.HttpMessages;
+import io.swarmd.http.HttpMessages;
 import io.swarmd.model.sticky.VolumeHome;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,7 +2,7 @@ package io.swarmd.agent.docker.plugin;
 
 import com.google.protobuf.ByteString;
 import io.swarmd.api.v1.EngineCall;
-import io.swarmd.images.HttpMessages;
+import io.swarmd.http.HttpMessages;
 import io.swarmd.model.engine.RequestHead;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.swarmd.agent.system.Sockets;
-import io.swarmd.images.HttpMessages;
+import io.swarmd.http.HttpMessages;
 import io.swarmd.model.network.EngineCopy;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;

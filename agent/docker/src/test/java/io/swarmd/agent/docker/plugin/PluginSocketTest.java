@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.swarmd.images.HttpMessages;
+import io.swarmd.http.HttpMessages;
 import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.engine.Folder;
 import java.io.IOException;

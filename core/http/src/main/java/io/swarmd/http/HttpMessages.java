@@ -1,4 +1,4 @@
-package io.swarmd.images;
+package io.swarmd.http;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.swarmd.swarmctl.text;
+package io.swarmd.model.time;
 
 import java.math.BigDecimal;
 import java.time.Duration;

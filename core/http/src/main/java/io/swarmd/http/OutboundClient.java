@@ -32,7 +32,7 @@ import javax.net.ssl.TrustManager;
  * The HTTP client for OpenID Connect logins, used by managers, the web UI and {@code swarmctl}: HTTPS only, without redirects,
  * and with limits on time and size (docs/reference/teams/logins.md, 5.1). Its exceptions have messages for users.
  */
-public final class ProviderClient implements AutoCloseable {
+public final class OutboundClient implements AutoCloseable {
 
   /** How long the leader may take for a login. It asks the provider up to five times. */
   public static final Duration LEADER_TIMEOUT = Duration.ofSeconds(55);
@@ -52,11 +52,11 @@ public final class ProviderClient implements AutoCloseable {
    *
    * @param authorities PEM of those that signed the server's certificate; empty for those of the machine
    */
-  public ProviderClient(String authorities) throws IOException {
+  public OutboundClient(String authorities) throws IOException {
     this(authorities, HttpsProxy.of(System::getenv), TIMEOUT);
   }
 
-  private ProviderClient(String authorities, Optional<HttpsProxy> proxy, Duration timeout) throws IOException {
+  private OutboundClient(String authorities, Optional<HttpsProxy> proxy, Duration timeout) throws IOException {
     this.proxy = proxy;
     this.timeout = timeout;
     try {
@@ -71,8 +71,8 @@ public final class ProviderClient implements AutoCloseable {
   }
 
   /** For a manager. It is reached directly, as by all other commands, and may itself have to wait for the provider. */
-  public static ProviderClient forManager(String authorities) throws IOException {
-    return new ProviderClient(authorities, Optional.empty(), LEADER_TIMEOUT.plus(TIMEOUT));
+  public static OutboundClient forManager(String authorities) throws IOException {
+    return new OutboundClient(authorities, Optional.empty(), LEADER_TIMEOUT.plus(TIMEOUT));
   }
 
   /** For a library that makes its own requests, with the same CAs and proxy. */
