@@ -12,6 +12,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.swarmd</groupId>
+      <artifactId>model</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
     </dependency>

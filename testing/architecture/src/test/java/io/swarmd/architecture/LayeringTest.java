@@ -2,7 +2,6 @@ package io.swarmd.architecture;
 
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -140,8 +139,9 @@ class LayeringTest {
 
   @ArchTest static final ArchRule composeKnowsNoOther =
       noClasses().that().resideInAPackage("io.swarmd.compose..")
-          .should().dependOnClassesThat(resideInAPackage("io.swarmd..").and(resideOutsideOfPackage("io.swarmd.compose..")))
-          .because("it reads files, and nothing else");
+          .should().dependOnClassesThat(resideInAPackage("io.swarmd..")
+              .and(resideOutsideOfPackages("io.swarmd.compose..", "io.swarmd.model.time", "io.swarmd.model.resource")))
+          .because("it only reads files, with the shared parsers of durations and sizes");
 
   @ArchTest static final ArchRule imagesKnowNoOther =
       noClasses().that().resideInAPackage("io.swarmd.images..")

@@ -44,13 +44,18 @@ public final class Amounts {
 
   /** Parses memory such as {@code 512m} or {@code 1.5GiB}, in steps of 1024; empty when the text is invalid. */
   public static Optional<Long> parseBytes(String text) {
+    return parseExactBytes(text).filter(bytes -> bytes.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) <= 0)
+        .map(BigDecimal::longValue);
+  }
+
+  /** Like {@link #parseBytes}, without rounding or an upper limit. */
+  public static Optional<BigDecimal> parseExactBytes(String text) {
     Matcher written = BYTES.matcher(text.toLowerCase(Locale.ROOT));
     if (!written.matches()) {
       return Optional.empty();
     }
     int power = "kmgtp".indexOf(written.group(2)) + 1;
     long unit = written.group(2).isEmpty() ? 1 : 1L << STEP_BITS * power;
-    BigDecimal bytes = new BigDecimal(written.group(1)).multiply(BigDecimal.valueOf(unit));
-    return bytes.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0 ? Optional.empty() : Optional.of(bytes.longValue());
+    return Optional.of(new BigDecimal(written.group(1)).multiply(BigDecimal.valueOf(unit)));
   }
 }

@@ -10,24 +10,34 @@ import java.util.regex.Pattern;
 /** Formats and parses durations such as {@code 2h45m} or {@code 5s} (control sheet, 17.15). */
 public final class Durations {
 
-  private static final Map<String, Long> NANOS = Map.of("ns", 1L, "us", 1_000L, "µs", 1_000L, "ms", 1_000_000L,
-      "s", 1_000_000_000L, "m", 60_000_000_000L, "h", 3_600_000_000_000L);
+  private static final Map<String, Long> NANOS = Map.of("ns", 1L, "us", 1_000L, "µs", 1_000L, "μs", 1_000L, "ms", 1_000_000L,
+      "s", 1_000_000_000L, "m", 60_000_000_000L, "h", 3_600_000_000_000L, "d", 86_400_000_000_000L, "w", 604_800_000_000_000L);
   private static final Pattern NUMBER = Pattern.compile("[-+]?([0-9]+(?:\\.[0-9]*)?|\\.[0-9]+)");
-  private static final Pattern PART = Pattern.compile("([0-9]+(?:\\.[0-9]*)?|\\.[0-9]+)(ns|us|µs|ms|s|m|h)");
+  private static final Pattern PART = Pattern.compile("([0-9]+(?:\\.[0-9]*)?|\\.[0-9]+)(ns|us|µs|μs|ms|s|m|h)");
+  private static final Pattern PART_WITH_DAYS = Pattern.compile("([0-9]+(?:\\.[0-9]*)?|\\.[0-9]+)(ns|us|µs|μs|ms|s|m|h|d|w)");
 
   private Durations() {}
 
   /** Parses a duration; empty when the text is invalid. */
   public static Optional<Duration> parse(String text) {
+    return parse(text, PART);
+  }
+
+  /** Also accepts the units {@code d} and {@code w}, as Compose does. */
+  public static Optional<Duration> parseWithDays(String text) {
+    return parse(text, PART_WITH_DAYS);
+  }
+
+  private static Optional<Duration> parse(String text, Pattern syntax) {
     boolean negative = text.startsWith("-");
     String rest = negative || text.startsWith("+") ? text.substring(1) : text;
     if (rest.equals("0")) {
       return Optional.of(Duration.ZERO);
     }
-    Matcher part = PART.matcher(rest);
+    Matcher part = syntax.matcher(rest);
     BigDecimal nanos = BigDecimal.ZERO;
     int at = 0;
-    while (at < rest.length() && part.find(at) && part.start() == at) {
+    while (at < rest.length() && part.region(at, rest.length()).lookingAt()) {
       nanos = nanos.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(NANOS.get(part.group(2)))));
       at = part.end();
     }

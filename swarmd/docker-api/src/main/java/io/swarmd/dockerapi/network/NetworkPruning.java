@@ -15,13 +15,14 @@ import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.local.CopiedNetworks;
 import io.swarmd.dockerapi.local.LocalEngine;
 import io.swarmd.model.network.EngineCopy;
+import io.swarmd.model.time.Durations;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.math.BigDecimal;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
@@ -144,10 +145,8 @@ final class NetworkPruning {
    */
   static final class Until {
 
-    private static final Map<String, Long> UNITS = Map.of("ns", 1L, "us", 1_000L, "µs", 1_000L, "ms", 1_000_000L,
-        "s", 1_000_000_000L, "m", 60_000_000_000L, "h", 3_600_000_000_000L);
-    private static final Pattern PART = Pattern.compile("(\\d{1,12}(?:\\.\\d{1,12})?)(ns|us|µs|ms|s|m|h)");
-    private static final Pattern SPAN = Pattern.compile("(" + PART.pattern() + ")+");
+    /** No sign, and no number so long that parsing it takes time. */
+    private static final Pattern SPAN = Pattern.compile("(?:[\\d.]{1,25}\\p{L}{1,2})++");
     private static final Pattern SECONDS = Pattern.compile("\\d{1,12}(\\.\\d{1,9})?");
     private static final DateTimeFormatter DATE = new DateTimeFormatterBuilder()
         .appendPattern("uuuu-MM-dd['T'HH[:mm[:ss]]]").optionalStart().appendFraction(ChronoField.NANO_OF_SECOND, 1, 9, true)
@@ -159,10 +158,9 @@ final class NetworkPruning {
 
     /** @throws Failure for malformed times */
     static Instant parse(String text, Instant now) {
-      if (SPAN.matcher(text).matches()) {
-        return now.minusNanos(PART.matcher(text).results()
-            .map(part -> new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(UNITS.get(part.group(2)))))
-            .reduce(BigDecimal.ZERO, BigDecimal::add).longValue());
+      Optional<Duration> age = Optional.of(text).filter(SPAN.asMatchPredicate()).flatMap(Durations::parse);
+      if (age.isPresent()) {
+        return now.minus(age.get());
       }
       if (SECONDS.matcher(text).matches()) {
         return Call.ofSeconds(text);

@@ -154,7 +154,7 @@ class NetworksTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "soon", "1d", "2026-13-01", "-"})
+  @ValueSource(strings = {"", "soon", "1d", "2026-13-01", "-", "-1h", "3000000h"})
   void malformedTimeIsRefused(String text) {
     assertThatThrownBy(() -> Until.parse(text, Instant.EPOCH)).hasMessageContaining("until=" + text);
   }
