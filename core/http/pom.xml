@@ -8,7 +8,7 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>http</artifactId>
-  <description>Outgoing HTTP: the client, its proxy, trusted CAs and registry credentials.</description>
+  <description>The client for outgoing HTTP, registry credentials, and HTTP messages on raw sockets.</description>
 
   <dependencies>
     <dependency>

@@ -25,6 +25,7 @@ import io.swarmd.api.v1.User;
 import io.swarmd.api.v1.UserCA;
 import io.swarmd.dockerapi.login.FakeProvider;
 import io.swarmd.dockerapi.login.FakeProvider.Dialect;
+import io.swarmd.http.HttpHead;
 import io.swarmd.http.OutboundClient;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.certificate.CertificateChain;
@@ -343,7 +344,8 @@ class LoginTest {
   @Test
   void aRegistryLoginNeverGoesInClearToAPortWithTls() throws Exception {
     login().orFail();
-    String answer = ApiEndpoint.ofDocker("tcp://" + address, environment()).get("/distribution/app:1/json", "", Waits.PATIENCE);
+    String answer = ApiEndpoint.ofDocker("tcp://" + address, environment())
+        .get(HttpHead.simpleGet("/distribution/app:1/json"), Waits.PATIENCE);
     assertThat(answer).as("the answer to a member, who is known by TLS only").contains("asks no registry about app:1");
     assertThat(docker("login -u ci -p hush registry.example").refusal()).doesNotContain("may not call");
     assertThat(docker("ps").refusal()).contains("'docker service ps' lists tasks");

@@ -1,5 +1,6 @@
 package io.swarmd.images;
 
+import io.swarmd.http.HttpHead;
 import io.swarmd.http.HttpMessages;
 import java.io.EOFException;
 import java.io.IOException;
@@ -43,7 +44,7 @@ final class RegistryConnection {
   /** Waits for a request; empty when the connection ends. */
   Optional<Request> next() throws IOException {
     if (input.peek() == TLS) {
-      output.write("HTTP/1.0 400 Bad Request\r\nConnection: close\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+      output.write(HttpHead.response("400 Bad Request").with("Connection", "close").encode());
       return Optional.empty();
     }
     Optional<HttpMessages.Message> next = input.next();
@@ -62,27 +63,23 @@ final class RegistryConnection {
     return Optional.of(new Request(head, request.target().split("\\?", 2)[0], login, offset));
   }
 
-  private void send(String status, String headers) throws IOException {
-    output.write(("HTTP/1.1 " + status + "\r\nDocker-Distribution-Api-Version: registry/2.0\r\n" + headers + "\r\n")
-        .getBytes(StandardCharsets.US_ASCII));
+  private static HttpHead response(String status, String contentType) {
+    return HttpHead.response(status).with("Docker-Distribution-Api-Version", "registry/2.0").with("Content-Type", contentType);
   }
 
   void answer(String contentType, String text) throws IOException {
-    send("200 OK", "Content-Type: " + contentType + "\r\nContent-Length: " + text.length() + "\r\n");
-    body(text);
+    send(response("200 OK", contentType), text);
   }
 
-  private void body(String text) throws IOException {
-    if (!head) {
-      output.write(text.getBytes(StandardCharsets.US_ASCII));
-    }
+  private void send(HttpHead response, String text) throws IOException {
+    byte[] body = text.getBytes(StandardCharsets.US_ASCII);
+    output.write(head ? response.with("Content-Length", body.length).encode() : response.encode(body));
   }
 
   void refuse(String status, String code, String message) throws IOException {
     String text = "{\"errors\":[{\"code\":\"" + code + "\",\"message\":\"" + message.replaceAll("[\"\\\\]", "") + "\"}]}";
-    send(status, (status.startsWith("401") ? "WWW-Authenticate: Basic realm=\"swarmd\"\r\n" : "")
-        + "Content-Type: application/json\r\nContent-Length: " + text.length() + "\r\n");
-    body(text);
+    HttpHead response = response(status, "application/json");
+    send(status.startsWith("401") ? response.with("WWW-Authenticate", "Basic realm=\"swarmd\"") : response, text);
   }
 
   /**
@@ -97,10 +94,12 @@ final class RegistryConnection {
       refuse("416 Range Not Satisfiable", "SIZE_INVALID", "the blob is shorter");
       return;
     }
-    send(offset == 0 ? "200 OK" : "206 Partial Content",
-        (offset == 0 ? "" : "Content-Range: bytes " + offset + "-" + (blob.size() - 1) + "/" + blob.size() + "\r\n")
-            + "Content-Type: " + blob.mediaType() + "\r\nContent-Length: " + length + "\r\nDocker-Content-Digest: "
-            + blob.digest() + "\r\nAccept-Ranges: bytes\r\n");
+    HttpHead response = response(offset == 0 ? "200 OK" : "206 Partial Content", blob.mediaType())
+        .with("Content-Length", length).with("Docker-Content-Digest", blob.digest()).with("Accept-Ranges", "bytes");
+    if (offset > 0) {
+      response.with("Content-Range", "bytes " + offset + "-" + (blob.size() - 1) + "/" + blob.size());
+    }
+    output.write(response.encode());
     if (head) {
       return;
     }

@@ -161,7 +161,7 @@ class LoopbackRegistryTest {
     try (Socket socket = new Socket(address.getHost(), address.getPort())) {
       socket.getOutputStream().write(0x16);
       assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-          .startsWith("HTTP/1.0 400 Bad Request\r\n");
+          .startsWith("HTTP/1.1 400 Bad Request\r\n");
     }
   }
 

@@ -1,6 +1,8 @@
 package io.swarmd.agent.access;
 
 import io.swarmd.api.v1.CountedRequests;
+import io.swarmd.http.HttpHead;
+import io.swarmd.http.MessageParser;
 import io.swarmd.model.rollout.ErrorCounters;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,10 +19,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpCompliance;
-import org.eclipse.jetty.http.HttpException;
-import org.eclipse.jetty.http.HttpField;
-import org.eclipse.jetty.http.HttpParser;
-import org.eclipse.jetty.http.HttpVersion;
 
 /**
  * Scrapes two counters from a task's Prometheus endpoint (docs/reference/dispatch/resource-usage.md, 14.3). It keeps one line at
@@ -61,13 +59,12 @@ public final class MetricsPage {
 
   private static CountedRequests ask(TaskConnection connection, ErrorCounters asked) throws IOException, InterruptedException {
     Answer answer = new Answer(asked, connection);
-    connection.write(("GET " + asked.path() + " HTTP/1.0\r\nHost: localhost:" + asked.port()
-        + "\r\nAccept: text/plain;version=0.0.4, */*;q=0.1\r\nUser-Agent: swarmd\r\nConnection: close\r\n\r\n")
-        .getBytes(StandardCharsets.US_ASCII));
+    connection.write(HttpHead.simpleGet(asked.path()).with("Host", "localhost:" + asked.port())
+        .with("Accept", "text/plain;version=0.0.4, */*;q=0.1").with("User-Agent", "swarmd").with("Connection", "close").encode());
     try {
       connection.listen(answer);
     } catch (IOException ended) {
-      if (!answer.isWhole) {
+      if (!answer.parser.isComplete()) {
         throw ended;
       }
     }
@@ -95,14 +92,13 @@ public final class MetricsPage {
     }
   }
 
-  private static final class Answer implements TaskConnection.Listener, HttpParser.ResponseHandler {
+  private static final class Answer implements TaskConnection.Listener {
 
     private final ErrorCounters asked;
     private final TaskConnection connection;
-    private final HttpParser parser = new HttpParser(this, MAX_LINE_BYTES, HttpCompliance.RFC2616_LEGACY);
+    private final MessageParser parser = MessageParser.responseTo("GET", HttpCompliance.RFC2616_LEGACY, this::content);
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
     private long received;
-    private boolean isWhole;
     private String fault = "";
     private double bad;
     private OptionalDouble all = OptionalDouble.empty();
@@ -119,13 +115,11 @@ public final class MetricsPage {
         throw new IOException("the page is larger than " + MAX_MEBIBYTES + " MiB");
       }
       ByteBuffer arrived = ByteBuffer.wrap(bytes, 0, length);
-      while (arrived.hasRemaining() && !isWhole && fault.isEmpty()) {
-        parser.parseNext(arrived);
+      while (arrived.hasRemaining() && !parser.isComplete()) {
+        parser.parse(arrived);
+        requireSuccess();
       }
-      if (!fault.isEmpty()) {
-        throw new IOException(fault);
-      }
-      if (isWhole) {
+      if (parser.isComplete()) {
         connection.close(); // some servers keep it open
       }
     }
@@ -135,23 +129,16 @@ public final class MetricsPage {
       // A port has none.
     }
 
-    @Override
-    public void startResponse(HttpVersion version, int status, String reason) {
-      fault = status == 200 ? "" : "HTTP status " + status;
+    private void requireSuccess() throws IOException {
+      if (parser.status() != 0 && parser.status() != 200) {
+        throw new IOException("HTTP status " + parser.status());
+      }
+      if (!fault.isEmpty()) {
+        throw new IOException(fault);
+      }
     }
 
-    @Override
-    public void parsedHeader(HttpField field) {
-      // The parser knows those that matter.
-    }
-
-    @Override
-    public boolean headerComplete() {
-      return false;
-    }
-
-    @Override
-    public boolean content(ByteBuffer content) {
+    private boolean content(ByteBuffer content) {
       while (content.hasRemaining()) {
         byte next = content.get();
         if (next == '\n') {
@@ -161,27 +148,6 @@ public final class MetricsPage {
         }
       }
       return false;
-    }
-
-    @Override
-    public boolean contentComplete() {
-      return false;
-    }
-
-    @Override
-    public boolean messageComplete() {
-      isWhole = true;
-      return true;
-    }
-
-    @Override
-    public void earlyEOF() {
-      // The answer is not whole then.
-    }
-
-    @Override
-    public void badMessage(HttpException failure) {
-      fault = "the answer is not HTTP";
     }
 
     /** The parser would take an exception for a malformed answer. */
@@ -207,14 +173,9 @@ public final class MetricsPage {
 
     /** A counter of errors that is absent is 0: libraries show a series from its first count. */
     CountedRequests counts() throws IOException {
-      if (!isWhole) {
-        parser.atEOF();
-        parser.parseNext(ByteBuffer.allocate(0));
-      }
+      parser.endInput();
       endLine();
-      if (!isWhole || !fault.isEmpty()) {
-        throw new IOException(fault.isEmpty() ? "the answer broke off" : fault);
-      }
+      requireSuccess();
       return CountedRequests.newBuilder().setBad(bad)
           .setAll(all.orElseThrow(() -> new IOException("the page has no " + asked.all().name()))).build();
     }

@@ -87,7 +87,7 @@ class MetricsPageTest {
   @Test
   void saysWhyItCannot() throws IOException {
     assertThat(problem("HTTP/1.1 404 Not Found\r\n\r\n")).isEqualTo("9100/metrics: HTTP status 404");
-    assertThat(problem("-ERR unknown command\r\n")).endsWith("the answer is not HTTP");
+    assertThat(problem("-ERR unknown command\r\n")).contains("the answer is not HTTP");
     assertThat(problem(OK + "\r\n<html>")).endsWith("the page has no requests");
     assertThat(problem(OK + "Content-Length: 999\r\n\r\n" + PAGE)).endsWith("the answer broke off");
     assertThat(problem(OK + "\r\n" + "#".repeat(17 << 20))).endsWith("larger than 16 MiB");

@@ -1,2 +1,2 @@
-/** Outgoing HTTP: the client, its proxy, trusted CAs and registry credentials. */
+/** The client for outgoing HTTP, registry credentials, and HTTP messages on raw sockets. */
 package io.swarmd.http;

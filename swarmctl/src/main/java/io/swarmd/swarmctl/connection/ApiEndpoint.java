@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl.connection;
 
+import io.swarmd.http.HttpHead;
 import io.swarmd.http.OutboundClient;
 import io.swarmd.model.certificate.CertificateText;
 import java.io.BufferedInputStream;
@@ -93,19 +94,17 @@ public final class ApiEndpoint {
   }
 
   /**
-   * Returns the body of the answer to a GET, whatever its status.
+   * Returns the body of the answer to a {@link HttpHead#simpleGet}, whatever its status.
    *
-   * @param headers each with its line end
    * @throws SocketTimeoutException if the answer takes longer than the limit
    */
-  public String get(String path, String headers, Duration limit) throws IOException {
+  public String get(HttpHead request, Duration limit) throws IOException {
     Connection connection = open();
     CompletableFuture<Void> done = new CompletableFuture<Void>().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
     var _ = done.whenComplete((_, _) -> connection.close());
     try {
       String server = host.startsWith(TCP) ? host.substring(TCP.length()) : "docker";
-      connection.out().write(
-          ("GET " + path + " HTTP/1.0\r\nHost: " + server + "\r\n" + headers + "\r\n").getBytes(StandardCharsets.UTF_8));
+      connection.out().write(request.with("Host", server).encode());
       String answer = new String(connection.in().readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
       return answer.contains("\r\n\r\n") ? answer.substring(answer.indexOf("\r\n\r\n")) : "";
     } catch (IOException failed) {

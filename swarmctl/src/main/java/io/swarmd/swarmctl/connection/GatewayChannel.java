@@ -10,6 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.swarmd.http.HttpHead;
 import io.swarmd.http.OutboundClient;
 import io.swarmd.proto.CallFrame;
 import io.swarmd.proto.CallFrame.Kind;
@@ -195,21 +196,21 @@ final class GatewayChannel extends Channel {
       }
     }
 
-    private void ask(Connection connection, String headers, byte[] body) throws IOException {
-      ByteArrayOutputStream request = new ByteArrayOutputStream();
-      request.writeBytes(("POST " + CallFrame.PATH + method.getFullMethodName() + " HTTP/1.1\r\nHost: "
-          + (endpoint.host().startsWith(ApiEndpoint.TCP) ? endpoint.host().substring(ApiEndpoint.TCP.length()) : authority())
-          + "\r\nContent-Length: " + body.length + "\r\n" + headers + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
-      request.writeBytes(body);
+    private HttpHead post() {
+      return HttpHead.request("POST", CallFrame.PATH + method.getFullMethodName()).with("Host",
+          endpoint.host().startsWith(ApiEndpoint.TCP) ? endpoint.host().substring(ApiEndpoint.TCP.length()) : authority());
+    }
+
+    private void ask(Connection connection, HttpHead request, byte[] body) {
       try {
-        request.writeTo(connection.out());
+        connection.out().write(request.encode(body));
       } catch (IOException refused) {
         // The server may have said why, which is read next.
       }
     }
 
     private Status unary(Connection connection) throws IOException {
-      ask(connection, "Content-Type: " + CallFrame.MEDIA_TYPE, unsent.toByteArray());
+      ask(connection, post().with("Content-Type", CallFrame.MEDIA_TYPE), unsent.toByteArray());
       boolean stays = !head(connection.in(), "200").contains("\nconnection: close");
       CallFrame answer = CallFrame.read(connection.in(), Integer.MAX_VALUE);
       if (stays && used.compareAndSet(connection, null)) {
@@ -223,7 +224,7 @@ final class GatewayChannel extends Channel {
     }
 
     private Status streams(Connection connection) throws IOException {
-      ask(connection, "Connection: Upgrade\r\nUpgrade: " + CallFrame.PROTOCOL, new byte[0]);
+      ask(connection, post().with("Connection", "Upgrade").with("Upgrade", CallFrame.PROTOCOL), new byte[0]);
       head(connection.in(), "101");
       synchronized (writing) {
         upgraded = true;

@@ -5,6 +5,7 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
 import io.swarmd.api.Platform;
+import io.swarmd.http.HttpHead;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.connection.ApiEndpoint;
 import io.swarmd.swarmctl.connection.Destination;
@@ -71,8 +72,9 @@ public final class RegistryImages {
     try {
       ApiEndpoint api = chosen.isPresent() ? chosen.get() : ApiEndpoint.ofDocker(engine, environment);
       // Without a version, as Engines refuse those that are too old for them.
-      return Optional.of(read(api.get("/distribution/" + image + "/json",
-          login.map(text -> "X-Registry-Auth: " + text + "\r\n").orElse(""), PATIENCE)));
+      HttpHead request = HttpHead.simpleGet("/distribution/" + image + "/json");
+      login.ifPresent(text -> request.with("X-Registry-Auth", text));
+      return Optional.of(read(api.get(request, PATIENCE)));
     } catch (SocketTimeoutException silent) {
       throw new UnknownImageException("the Engine does not answer");
     } catch (IOException failed) {

@@ -2,18 +2,15 @@ package io.swarmd.dockerapi.local;
 
 import io.swarmd.api.v1.EngineCall;
 import io.swarmd.api.v1.EngineHeader;
-import io.swarmd.model.engine.RequestHead;
+import io.swarmd.http.HttpHead;
+import io.swarmd.http.MessageParser;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.util.Objects;
-import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
-import org.eclipse.jetty.http.HttpParser;
-import org.eclipse.jetty.http.HttpVersion;
 
 /**
  * One request to the Engine and its response, on a connection of its own. One thread may write while another reads; closing it
@@ -22,13 +19,12 @@ import org.eclipse.jetty.http.HttpVersion;
 final class EngineExchange implements AutoCloseable {
 
   private static final int PART_BYTES = 32 << 10;
-  private static final int HEAD_MOST_BYTES = 64 << 10;
-  private static final String ENDED = "it ended within its answer";
 
   private final EngineConnection line;
-  private final ResponseReader answered = new ResponseReader();
-  private final HttpParser parser = new HttpParser(answered, HEAD_MOST_BYTES);
   private final ByteBuffer arrived = ByteBuffer.allocate(PART_BYTES).flip();
+  private ByteBuffer content = ByteBuffer.allocate(0);
+  /** Set by {@link #ask}. */
+  private MessageParser response;
 
   EngineExchange(SocketChannel channel) {
     this(new SocketConnection(channel));
@@ -38,64 +34,12 @@ final class EngineExchange implements AutoCloseable {
     this.line = line;
   }
 
-  /** Collects the parts of the response. */
-  private static final class ResponseReader implements HttpParser.ResponseHandler {
-
-    private final HttpFields.Mutable headers = HttpFields.build();
-    private int status;
-    private boolean headIsRead;
-    private boolean isWhole;
-    private String fault = "";
-    private ByteBuffer part = ByteBuffer.allocate(0);
-
-    @Override
-    public void startResponse(HttpVersion version, int status, String reason) {
-      this.status = status;
-    }
-
-    @Override
-    public void parsedHeader(HttpField field) {
-      headers.add(field);
-    }
-
-    /** Lets the parser continue with the body; it would not report later that there is none. */
-    @Override
-    public boolean headerComplete() {
-      headIsRead = true;
-      return false;
-    }
-
-    @Override
-    public boolean content(ByteBuffer content) {
-      part = content;
-      return true;
-    }
-
-    @Override
-    public boolean contentComplete() {
-      return false;
-    }
-
-    @Override
-    public boolean messageComplete() {
-      isWhole = true;
-      return true;
-    }
-
-    @Override
-    public void earlyEOF() {
-      fault = ENDED;
-    }
-
-    @Override
-    public void badMessage(HttpException failure) {
-      fault = "its answer is no HTTP: " + failure.getReason();
-    }
-  }
-
   /** Sends the request without its body. */
   void ask(String method, String target, Iterable<HttpField> headers) throws IOException {
-    parser.setHeadResponse(method.equals("HEAD"));
+    response = MessageParser.responseTo(method, MessageParser.ENGINES, part -> {
+      content = part;
+      return true;
+    });
     EngineCall.Builder call = EngineCall.newBuilder().setMethod(method).setTarget(target);
     headers.forEach(field -> call.addHeaders(EngineHeader.newBuilder().setName(field.getName())
         .setValue(Objects.requireNonNullElse(field.getValue(), ""))));
@@ -106,21 +50,11 @@ final class EngineExchange implements AutoCloseable {
   void send(InputStream body, boolean chunked) throws IOException {
     byte[] part = new byte[PART_BYTES];
     for (int length = body.read(part); length >= 0; length = body.read(part)) {
-      if (chunked) {
-        write(ascii(Integer.toHexString(length) + "\r\n"));
-      }
-      write(ByteBuffer.wrap(part, 0, length));
-      if (chunked) {
-        write(ascii("\r\n"));
-      }
+      write(chunked ? ByteBuffer.wrap(HttpHead.chunk(part, length)) : ByteBuffer.wrap(part, 0, length));
     }
     if (chunked) {
-      write(ascii("0\r\n\r\n"));
+      write(ByteBuffer.wrap(HttpHead.chunk(part, 0)));
     }
-  }
-
-  private static ByteBuffer ascii(String text) {
-    return StandardCharsets.US_ASCII.encode(text);
   }
 
   void write(ByteBuffer bytes) throws IOException {
@@ -134,23 +68,23 @@ final class EngineExchange implements AutoCloseable {
 
   /** Reads status and headers, blocking until they arrive. */
   int status() throws IOException {
-    while (!answered.headIsRead) {
+    while (!response.hasHead()) {
       advance();
     }
-    return answered.status;
+    return response.status();
   }
 
   /** Returns the headers; {@link #status} has to be called first. */
   HttpFields headers() {
-    return answered.headers;
+    return response.headers();
   }
 
   /** Reads more of the response's body, blocking until there is some; empty at its end. */
   ByteBuffer next() throws IOException {
-    while (!answered.part.hasRemaining() && !answered.isWhole) {
+    while (!content.hasRemaining() && !response.isComplete()) {
       advance();
     }
-    return answered.part;
+    return content;
   }
 
   /** Returns the rest of the response's body. */
@@ -181,13 +115,10 @@ final class EngineExchange implements AutoCloseable {
   }
 
   private void advance() throws IOException {
-    boolean isOver = !arrived.hasRemaining() && !fill();
-    if (isOver) {
-      parser.atEOF();
-    }
-    parser.parseNext(arrived);
-    if (!answered.fault.isEmpty() || isOver && !answered.isWhole) {
-      throw new IOException(answered.fault.isEmpty() ? ENDED : answered.fault);
+    if (arrived.hasRemaining() || fill()) {
+      response.parse(arrived);
+    } else {
+      response.endInput();
     }
   }
 
@@ -208,7 +139,7 @@ final class EngineExchange implements AutoCloseable {
 
     @Override
     public void begin(EngineCall call) throws IOException {
-      write(RequestHead.of(call));
+      write(ByteBuffer.wrap(HttpHead.request(call).encode()));
     }
 
     @Override

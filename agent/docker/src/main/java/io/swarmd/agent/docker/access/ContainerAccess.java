@@ -13,7 +13,7 @@ import io.swarmd.agent.system.NetworkNamespace;
 import io.swarmd.api.v1.EngineCall;
 import io.swarmd.api.v1.EngineHeader;
 import io.swarmd.api.v1.TaskCommand;
-import io.swarmd.model.engine.RequestHead;
+import io.swarmd.http.HttpHead;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -322,7 +322,7 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
           .forEach(sent::addHeaders);
       SocketChannel socket = open(address);
       try {
-        write(socket, RequestHead.of(sent.build()));
+        write(socket, ByteBuffer.wrap(HttpHead.request(sent.build()).encode()));
         return socket;
       } catch (IOException failure) {
         socket.close();

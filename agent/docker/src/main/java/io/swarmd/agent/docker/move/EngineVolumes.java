@@ -11,6 +11,7 @@ import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.system.SystemCalls;
 import io.swarmd.api.v1.SlotVolume;
 import io.swarmd.api.v1.VolumeListing;
+import io.swarmd.http.HttpHead;
 import io.swarmd.http.HttpMessages;
 import io.swarmd.model.sticky.VolumeHome;
 import java.io.IOException;
@@ -301,13 +302,13 @@ final class EngineVolumes {
   private void put(String target, Pieces archive) throws IOException {
     try (SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(URI.create(engine.address()).getPath()))) {
       OutputStream request = Channels.newOutputStream(socket);
-      boolean listens = send(request, "PUT " + target + " HTTP/1.1\r\nHost: engine\r\nConnection: close\r\n"
-          + "Content-Type: application/x-tar\r\nTransfer-Encoding: chunked\r\n\r\n", new byte[0], "");
+      boolean listens = send(request, HttpHead.request("PUT", target).with("Host", "engine").with("Connection", "close")
+          .with("Content-Type", "application/x-tar").with("Transfer-Encoding", "chunked").encode());
       boolean ended = false;
       while (listens && !ended) {
         byte[] piece = archive.next();
         ended = piece.length == 0;
-        listens = send(request, Integer.toHexString(piece.length) + "\r\n", piece, "\r\n");
+        listens = send(request, HttpHead.chunk(piece, piece.length));
       }
       requireSuccess(Channels.newInputStream(socket));
       // The Engine may stop at the archive's own end, which comes before the checksum.
@@ -318,11 +319,9 @@ final class EngineVolumes {
   }
 
   /** Returns false if the Engine no longer reads. */
-  private static boolean send(OutputStream request, String before, byte[] bytes, String after) {
+  private static boolean send(OutputStream request, byte[] bytes) {
     try {
-      request.write(before.getBytes(StandardCharsets.US_ASCII));
       request.write(bytes);
-      request.write(after.getBytes(StandardCharsets.US_ASCII));
       return true;
     } catch (IOException closed) {
       return false;

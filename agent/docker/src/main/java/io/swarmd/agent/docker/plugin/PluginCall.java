@@ -1,13 +1,13 @@
 package io.swarmd.agent.docker.plugin;
 
 import com.google.protobuf.ByteString;
-import io.swarmd.api.v1.EngineCall;
+import io.swarmd.http.HttpHead;
 import io.swarmd.http.HttpMessages;
-import io.swarmd.model.engine.RequestHead;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /** Calls a plug-in as an Engine does: by HTTP with JSON, on its socket. */
@@ -23,13 +23,10 @@ public final class PluginCall {
    * @param method such as {@code SecretProvider.GetSecret}
    */
   public static Response send(Path socket, String method, String json) throws IOException {
-    ByteString body = ByteString.copyFromUtf8(json + "\n");
-    EngineCall.Builder call = EngineCall.newBuilder().setMethod("POST").setTarget("/" + method);
-    call.addHeadersBuilder().setName("Host").setValue("plugin.moby.localhost");
-    call.addHeadersBuilder().setName("Accept").setValue("application/vnd.docker.plugins.v1.2+json");
-    call.addHeadersBuilder().setName("Content-Length").setValue(Integer.toString(body.size()));
+    byte[] request = HttpHead.request("POST", "/" + method).with("Host", "plugin.moby.localhost")
+        .with("Accept", PluginSocket.MEDIA_TYPE).encode((json + "\n").getBytes(StandardCharsets.UTF_8));
     try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-      Channels.newOutputStream(channel).write(ByteString.copyFrom(RequestHead.of(call.build())).concat(body).toByteArray());
+      Channels.newOutputStream(channel).write(request);
       HttpMessages.Message response = HttpMessages.responses(Channels.newInputStream(channel)).next()
           .orElseThrow(() -> new IOException("it hung up without an answer"));
       return new Response(response.status(), ByteString.copyFrom(response.body()));

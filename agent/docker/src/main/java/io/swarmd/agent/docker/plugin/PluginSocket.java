@@ -4,17 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.swarmd.agent.system.Sockets;
+import io.swarmd.http.HttpHead;
 import io.swarmd.http.HttpMessages;
 import io.swarmd.model.network.EngineCopy;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +28,7 @@ import org.slf4j.LoggerFactory;
 /** Serves the Docker plugin protocol on a unix socket that only its owner can open. */
 final class PluginSocket implements AutoCloseable {
 
+  static final String MEDIA_TYPE = "application/vnd.docker.plugins.v1.2+json";
   private static final Logger log = LoggerFactory.getLogger(PluginSocket.class);
   private static final ObjectMapper JSON = new ObjectMapper();
   /** An Engine keeps one connection for each running call, and a few more. */
@@ -152,8 +152,6 @@ final class PluginSocket implements AutoCloseable {
 
   /** @param status code and text, such as {@code 200 OK} */
   private static void answer(SocketChannel channel, String status, byte[] json) throws IOException {
-    byte[] head = ("HTTP/1.1 " + status + "\r\nContent-Type: application/vnd.docker.plugins.v1.2+json\r\nContent-Length: "
-        + json.length + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII);
-    Channels.newOutputStream(channel).write(ByteBuffer.allocate(head.length + json.length).put(head).put(json).array());
+    Channels.newOutputStream(channel).write(HttpHead.response(status).with("Content-Type", MEDIA_TYPE).encode(json));
   }
 }
