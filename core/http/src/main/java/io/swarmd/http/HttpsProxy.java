@@ -9,8 +9,6 @@ import java.net.ProxySelector;
 import java.net.SocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -64,8 +62,7 @@ final class HttpsProxy extends ProxySelector {
 
   /** The value of the header {@code Proxy-Authorization}. */
   Optional<String> authorization() {
-    return Optional.ofNullable(address.getUserInfo())
-        .map(login -> "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)));
+    return OutboundClient.basicAuthorization(address);
   }
 
   private static boolean matches(String entry, URI url) {

@@ -2,12 +2,14 @@ package io.swarmd.http;
 
 import io.swarmd.api.v1.LoginProvider;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLEncoder;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -18,19 +20,22 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
 
 /**
- * The HTTP client for OpenID Connect logins, used by managers, the web UI and {@code swarmctl}: HTTPS only, without redirects,
- * and with limits on time and size (docs/reference/teams/logins.md, 5.1). Its exceptions have messages for users.
+ * The client for outgoing HTTP: logins, webhooks, ACME and external CAs. It follows no redirects. Methods that take the URL as a
+ * string require HTTPS, and limit time and size (docs/reference/teams/logins.md, 5.1). Its exceptions have messages for users.
  */
 public final class OutboundClient implements AutoCloseable {
 
@@ -53,18 +58,26 @@ public final class OutboundClient implements AutoCloseable {
    * @param authorities PEM of those that signed the server's certificate; empty for those of the machine
    */
   public OutboundClient(String authorities) throws IOException {
-    this(authorities, HttpsProxy.of(System::getenv), TIMEOUT);
+    this(trustingClient(authorities), HttpsProxy.of(System::getenv), TIMEOUT);
   }
 
-  private OutboundClient(String authorities, Optional<HttpsProxy> proxy, Duration timeout) throws IOException {
+  private OutboundClient(HttpClient.Builder builder, Optional<HttpsProxy> proxy, Duration timeout) {
     this.proxy = proxy;
     this.timeout = timeout;
+    proxy.ifPresent(builder::proxy);
+    client = builder.version(HttpClient.Version.HTTP_1_1).followRedirects(HttpClient.Redirect.NEVER).build();
+  }
+
+  /** Uses no proxy, so that only the server sees the request. */
+  public static OutboundClient direct(HttpClient.Builder settings, Duration timeout) {
+    return new OutboundClient(settings.proxy(HttpClient.Builder.NO_PROXY), Optional.empty(), timeout);
+  }
+
+  private static HttpClient.Builder trustingClient(String authorities) throws IOException {
     try {
       SSLContext tls = SSLContext.getInstance("TLS");
-      tls.init(null, trusting(authorities), null);
-      HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls);
-      proxy.ifPresent(builder::proxy);
-      client = builder.build();
+      tls.init(null, TrustedAuthorities.of(authorities), null);
+      return HttpClient.newBuilder().sslContext(tls);
     } catch (GeneralSecurityException unreadable) {
       throw new IOException("the CA certificates cannot be read: " + unreadable.getMessage(), unreadable);
     }
@@ -72,17 +85,12 @@ public final class OutboundClient implements AutoCloseable {
 
   /** For a manager. It is reached directly, as by all other commands, and may itself have to wait for the provider. */
   public static OutboundClient forManager(String authorities) throws IOException {
-    return new OutboundClient(authorities, Optional.empty(), LEADER_TIMEOUT.plus(TIMEOUT));
+    return new OutboundClient(trustingClient(authorities), Optional.empty(), LEADER_TIMEOUT.plus(TIMEOUT));
   }
 
   /** For a library that makes its own requests, with the same CAs and proxy. */
   public HttpClient http() {
     return client;
-  }
-
-  /** @param authorities PEM; empty for those of the machine */
-  public static TrustManager[] trusting(String authorities) throws GeneralSecurityException, IOException {
-    return TrustedAuthorities.of(authorities);
   }
 
   /** The fields of a request to the provider, with those that name the client. */
@@ -124,7 +132,7 @@ public final class OutboundClient implements AutoCloseable {
   }
 
   public Answer get(String url) throws IOException {
-    return send(url, HttpRequest.newBuilder(address(url)));
+    return send(url, HttpRequest.newBuilder());
   }
 
   /** A request in the name of a user. */
@@ -132,7 +140,7 @@ public final class OutboundClient implements AutoCloseable {
     if (!accessToken.matches("[!-~]+")) {
       throw new IOException("the access token is malformed");
     }
-    return send(url, HttpRequest.newBuilder(address(url)).header("Authorization", "Bearer " + accessToken));
+    return send(url, HttpRequest.newBuilder().header("Authorization", "Bearer " + accessToken));
   }
 
   public Answer post(String url, Map<String, String> form) throws IOException {
@@ -142,16 +150,37 @@ public final class OutboundClient implements AutoCloseable {
   }
 
   public Answer post(String url, String type, String body) throws IOException {
-    return send(url, HttpRequest.newBuilder(address(url)).header("Content-Type", type).POST(BodyPublishers.ofString(body)));
+    return send(url, HttpRequest.newBuilder().header("Content-Type", type).POST(BodyPublishers.ofString(body)));
+  }
+
+  /** Posts JSON and returns the status. The URL's user and password are sent as basic authentication. */
+  public int postToHook(URI url, Map<String, String> headers, String json, Duration limit)
+      throws IOException, InterruptedException {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(url).timeout(limit).header("Content-Type", "application/json").POST(BodyPublishers.ofString(json));
+    headers.forEach(request::header);
+    basicAuthorization(url).ifPresent(login -> request.header("Authorization", login));
+    HttpResponse<InputStream> response = client.send(request.build(), BodyHandlers.ofInputStream());
+    response.body().close();
+    return response.statusCode();
+  }
+
+  static Optional<String> basicAuthorization(URI url) {
+    return Optional.ofNullable(url.getUserInfo())
+        .map(login -> "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)));
   }
 
   private Answer send(String url, HttpRequest.Builder request) throws IOException {
-    URI target = address(url);
-    Optional<HttpsProxy> used = proxy.filter(given -> given.isFor(target));
+    return send(address(url), request.header("Accept", "application/json"), MOST_BYTES);
+  }
+
+  /** Fails unless the whole response arrives within the client's timeout and the size limit. */
+  public Answer send(URI url, HttpRequest.Builder request, int maxBytes) throws IOException {
+    Optional<HttpsProxy> used = proxy.filter(given -> given.isFor(url));
     used.flatMap(HttpsProxy::authorization).ifPresent(login -> request.header("Proxy-Authorization", login));
     String way = url + used.map(given -> " (through the proxy " + given + ")").orElse("");
-    var sent = client.sendAsync(request.header("Accept", "application/json").build(),
-        BodyHandlers.limiting(BodyHandlers.ofString(StandardCharsets.UTF_8), MOST_BYTES));
+    var sent = client.sendAsync(request.uri(url).build(),
+        BodyHandlers.limiting(BodyHandlers.ofString(StandardCharsets.UTF_8), maxBytes));
     try {
       HttpResponse<String> response = sent.get(timeout.toSeconds(), TimeUnit.SECONDS);
       return new Answer(response.statusCode(), response.body());
@@ -172,21 +201,27 @@ public final class OutboundClient implements AutoCloseable {
     return failure != null && (failure instanceof CertificateException || isDistrust(failure.getCause()));
   }
 
-  /** Says why a server was not reached. Java's exceptions often have no useful message. */
+  /** Like {@link #rootCause}, with advice if the server's certificate is not trusted. */
   public static String reason(Throwable failure) {
-    Throwable last = failure;
-    boolean connecting = failure instanceof ConnectException;
-    while (last.getCause() != null) {
-      last = last.getCause();
-      connecting |= last instanceof ConnectException;
+    String text = rootCause(failure);
+    if (!isDistrust(failure)) {
+      return text;
     }
-    String text = last.getMessage() == null ? last.getClass().getSimpleName() : shown(last.getMessage());
-    if (isDistrust(failure)) {
-      return "its certificate is not trusted (" + (text.contains("certification path") ? "unknown authority" : text) + ")"
-          + (text.contains("certification path") ? ": name its CA, or add it to the file in SSL_CERT_FILE" : "");
+    return "its certificate is not trusted (" + (text.contains("certification path")
+        ? "unknown authority): name its CA, or add it to the file in SSL_CERT_FILE" : text + ")");
+  }
+
+  /** Says why a server was not reached. Java's exceptions often have no useful message. */
+  public static String rootCause(Throwable failure) {
+    List<Throwable> causes = Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList();
+    Throwable last = causes.getLast();
+    if (last instanceof UnresolvedAddressException || last instanceof UnknownHostException) {
+      return "the host is not known";
     }
-    return last instanceof UnresolvedAddressException ? "the host is not known"
-        : connecting && last.getMessage() == null ? "connection refused" : text;
+    if (last.getMessage() != null) {
+      return shown(last.getMessage()).replace("Connection refused", "connection refused");
+    }
+    return causes.stream().anyMatch(ConnectException.class::isInstance) ? "connection refused" : last.getClass().getSimpleName();
   }
 
   @Override

@@ -24,7 +24,7 @@ import javax.net.ssl.TrustManagerFactory;
  * The CAs that servers outside the swarm are checked against. The launchers switch Java's own list off, because loading it slows
  * every start. It would also be a copy from the day of the build, without a company's CA.
  */
-final class TrustedAuthorities {
+public final class TrustedAuthorities {
 
   /** Of Debian, Fedora, SUSE and Alpine. */
   private static final List<String> BUNDLES = List.of("/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
@@ -34,7 +34,7 @@ final class TrustedAuthorities {
   private TrustedAuthorities() {}
 
   /** @param pem empty for those of the machine */
-  static TrustManager[] of(String pem) throws GeneralSecurityException, IOException {
+  public static TrustManager[] of(String pem) throws GeneralSecurityException, IOException {
     TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
     factory.init(pem.isEmpty() ? ofMachine().orElse(null) : store(parse(pem)));
     return factory.getTrustManagers();

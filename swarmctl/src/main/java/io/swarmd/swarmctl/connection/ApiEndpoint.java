@@ -2,6 +2,7 @@ package io.swarmd.swarmctl.connection;
 
 import io.swarmd.http.HttpHead;
 import io.swarmd.http.OutboundClient;
+import io.swarmd.http.TrustedAuthorities;
 import io.swarmd.model.certificate.CertificateText;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
@@ -15,7 +16,6 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.UnixDomainSocketAddress;
-import java.net.UnknownHostException;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -166,8 +166,7 @@ public final class ApiEndpoint {
     try {
       return host.startsWith(UNIX) ? openUnix() : openTcp(context);
     } catch (IOException failed) {
-      throw new IOException("cannot connect to " + host + ": "
-          + (failed instanceof UnknownHostException ? "the host is not known" : OutboundClient.reason(failed))
+      throw new IOException("cannot connect to " + host + ": " + OutboundClient.reason(failed)
           + (OutboundClient.isDistrust(failed) ? ": see --tlscacert of 'swarmctl login'" : ""), failed);
     }
   }
@@ -207,7 +206,7 @@ public final class ApiEndpoint {
       Path authorities = certificates.resolve(AUTHORITIES);
       try {
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(identity(), OutboundClient.trusting(Files.exists(authorities) ? readCertificates(authorities) : ""), null);
+        context.init(identity(), TrustedAuthorities.of(Files.exists(authorities) ? readCertificates(authorities) : ""), null);
         tls = context;
       } catch (GeneralSecurityException unusable) {
         throw new IOException("the certificates in " + certificates + " cannot be used: " + unusable.getMessage(), unusable);

@@ -9,18 +9,12 @@ import io.swarmd.api.v1.WebhookSettings;
 import io.swarmd.http.OutboundClient;
 import io.swarmd.model.time.WireTime;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -59,19 +53,13 @@ public record HttpWebhook(Executor workers, Duration timeout) implements Webhook
   /** The answer's body is not read: it may repeat the URL. */
   private Optional<String> post(WebhookSettings to, String body) {
     URI url = URI.create(to.getUrl());
-    HttpRequest.Builder request = HttpRequest.newBuilder(url).timeout(timeout).header("Content-Type", "application/json")
+    Map<String, String> headers = Map.of(
         // Discord may block the default names of HTTP libraries.
-        .header("User-Agent", "swarmd")
+        "User-Agent", "swarmd",
         // With these, ntfy shows the member "message" and not all of the JSON.
-        .header("X-Template", "yes").header("X-Message", "{{.message}}").POST(BodyPublishers.ofString(body));
-    if (url.getUserInfo() != null) {
-      request.header("Authorization",
-          "Basic " + Base64.getEncoder().encodeToString(url.getUserInfo().getBytes(StandardCharsets.UTF_8)));
-    }
+        "X-Template", "yes", "X-Message", "{{.message}}");
     try (OutboundClient client = new OutboundClient(to.getCa())) {
-      HttpResponse<InputStream> response = client.http().send(request.build(), BodyHandlers.ofInputStream());
-      response.body().close();
-      int status = response.statusCode();
+      int status = client.postToHook(url, headers, body, timeout);
       return status / 100 == 2 ? Optional.empty() : Optional.of(url.getHost() + " answers with status " + status);
     } catch (HttpTimeoutException late) {
       return Optional.of(url.getHost() + " does not answer within " + timeout.toSeconds() + " s");

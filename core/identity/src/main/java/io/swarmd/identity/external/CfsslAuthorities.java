@@ -5,21 +5,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarmd.http.OutboundClient;
 import io.swarmd.identity.certificate.RootCertificates;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.model.external.AuthorityUrl;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.ConnectException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -27,8 +25,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -37,7 +33,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -130,15 +125,16 @@ public final class CfsslAuthorities implements ExternalAuthorities, AutoCloseabl
       if (failed.getCause() instanceof ExternalAuthorityException refused) {
         throw refused;
       }
-      throw ExternalAuthorityException.passing(what + url + ": " + NetworkFailure.of(failed));
+      throw ExternalAuthorityException.passing(what + url + ": " + OutboundClient.rootCause(failed));
     }
   }
 
   private byte[] post(AuthorityUrl url, byte[] body, SSLContext tls) throws IOException, InterruptedException {
     HttpRequest request = HttpRequest.newBuilder(url.address()).header("Content-Type", "application/json")
         .POST(BodyPublishers.ofByteArray(body)).build();
-    try (HttpClient client = client(tls)) {
-      HttpResponse<InputStream> response = client.send(request, BodyHandlers.ofInputStream());
+    HttpClient.Builder settings = HttpClient.newBuilder().sslContext(tls).sslParameters(Handshake.parameters()).executor(threads);
+    try (OutboundClient client = OutboundClient.direct(settings, patience)) {
+      HttpResponse<InputStream> response = client.http().send(request, BodyHandlers.ofInputStream());
       return CfsslReply.certificate(response.statusCode(), read(response));
     }
   }
@@ -147,15 +143,8 @@ public final class CfsslAuthorities implements ExternalAuthorities, AutoCloseabl
     try (InputStream body = response.body()) {
       return body.readNBytes(CfsslReply.MAX_BYTES);
     } catch (IOException broken) {
-      throw ExternalAuthorityException.passing("unable to read CSR response body: " + NetworkFailure.of(broken));
+      throw ExternalAuthorityException.passing("unable to read CSR response body: " + OutboundClient.rootCause(broken));
     }
-  }
-
-  /** No proxies and no redirects: only the configured server may see the request. */
-  private HttpClient client(SSLContext tls) {
-    return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-        .sslContext(tls).sslParameters(Handshake.parameters())
-        .proxy(HttpClient.Builder.NO_PROXY).followRedirects(HttpClient.Redirect.NEVER).executor(threads).build();
   }
 
   /** Cancels running calls. */
@@ -188,12 +177,17 @@ public final class CfsslAuthorities implements ExternalAuthorities, AutoCloseabl
             run(socket);
             return;
           } catch (IOException failure) {
-            if (left == 1 || !NetworkFailure.isBrokenLine(failure)) {
+            if (left == 1 || !isBrokenLine(failure)) {
               throw failure;
             }
           }
         }
       }
+    }
+
+    /** Whether the other end closed the connection while this one was still sending. */
+    private static boolean isBrokenLine(Throwable failure) {
+      return failure != null && (failure instanceof SocketException || isBrokenLine(failure.getCause()));
     }
 
     private void run(SSLSocket socket) throws IOException {
@@ -360,38 +354,6 @@ public final class CfsslAuthorities implements ExternalAuthorities, AutoCloseabl
     private static String shown(String text) {
       String line = text.strip().replaceAll("[\\p{Cntrl}\\s]+", " ");
       return line.length() <= SHOWN ? line : line.substring(0, SHOWN) + "…";
-    }
-  }
-
-  /** A short reason why another machine was not reached; Java's exceptions often have no useful message. */
-  private static final class NetworkFailure {
-
-    private static final String REFUSED = "connection refused";
-
-    private NetworkFailure() {}
-
-    static String of(Throwable failure) {
-      List<Throwable> causes = causes(failure);
-      if (causes.stream().anyMatch(NetworkFailure::isUnknownHost)) {
-        return "the host is not known";
-      }
-      Throwable cause = causes.stream().filter(ConnectException.class::isInstance).findFirst().orElse(causes.getLast());
-      return Optional.ofNullable(cause.getMessage()).flatMap(text -> text.lines().findFirst())
-          .filter(text -> !text.equalsIgnoreCase(REFUSED))
-          .orElseGet(() -> cause instanceof ConnectException ? REFUSED : cause.getClass().getSimpleName());
-    }
-
-    /** Whether the other end closed the connection while this one was still sending. */
-    static boolean isBrokenLine(Throwable failure) {
-      return causes(failure).stream().anyMatch(SocketException.class::isInstance);
-    }
-
-    private static List<Throwable> causes(Throwable failure) {
-      return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList();
-    }
-
-    private static boolean isUnknownHost(Throwable failure) {
-      return failure instanceof UnresolvedAddressException || failure instanceof UnknownHostException;
     }
   }
 }

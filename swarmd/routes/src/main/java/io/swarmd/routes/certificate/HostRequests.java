@@ -9,15 +9,9 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.channels.UnresolvedAddressException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.shredzone.acme4j.toolbox.JSONBuilder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,16 +34,15 @@ final class HostRequests {
     } catch (UnknownHostException none) {
       return Reach.NO_ADDRESS;
     }
-    HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).proxy(HttpClient.Builder.NO_PROXY).build();
-    try {
-      HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + host + "/.well-known/acme-challenge/" + TOKEN)).build();
-      String answer = client.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofString(), MOST_BYTES))
-          .get(REACH_SECONDS, TimeUnit.SECONDS).body();
+    try (OutboundClient client = OutboundClient.direct(HttpClient.newBuilder(), Duration.ofSeconds(REACH_SECONDS))) {
+      URI url = URI.create("http://" + host + "/.well-known/acme-challenge/" + TOKEN);
+      String answer = client.send(url, HttpRequest.newBuilder(), MOST_BYTES).body();
       return answer.equals(TOKEN + "." + thumbprint) ? Reach.DOOR : Reach.NO_DOOR;
-    } catch (ExecutionException | TimeoutException unanswered) {
+    } catch (IOException unanswered) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
       return Reach.NO_DOOR;
-    } finally {
-      client.shutdownNow();
     }
   }
 
@@ -58,21 +51,15 @@ final class HostRequests {
    * may hold a password.
    */
   static void post(String hook, String action, String name, String value) {
-    URI address = URI.create(hook);
-    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(hook.replaceFirst("/$", "") + "/" + action))
-        .timeout(HOOK_LIMIT).header("Content-Type", "application/json")
-        .POST(HttpRequest.BodyPublishers.ofString(new JSONBuilder().put("fqdn", name).put("value", value).toString()));
-    if (address.getUserInfo() != null) {
-      request.header("Authorization",
-          "Basic " + Base64.getEncoder().encodeToString(address.getUserInfo().getBytes(StandardCharsets.UTF_8)));
-    }
+    URI url = URI.create(hook.replaceFirst("/$", "") + "/" + action);
+    String json = new JSONBuilder().put("fqdn", name).put("value", value).toString();
     try (OutboundClient client = new OutboundClient("")) {
-      int status = client.http().send(request.build(), BodyHandlers.discarding()).statusCode();
+      int status = client.postToHook(url, Map.of(), json, HOOK_LIMIT);
       if (status / 100 != 2) {
         throw new Failure("the DNS hook answers " + status, true, Optional.empty());
       }
     } catch (IOException | InterruptedException unanswered) {
-      throw new Failure("the DNS hook cannot be asked: " + reason(unanswered), true, Optional.empty());
+      throw new Failure("the DNS hook cannot be asked: " + OutboundClient.rootCause(unanswered), true, Optional.empty());
     }
   }
 
@@ -83,11 +70,5 @@ final class HostRequests {
     } catch (Failure failure) {
       log.warn("the DNS record {} may be left: {}", name, failure.getMessage());
     }
-  }
-
-  /** Java's HTTP client gives its most common failures no message. */
-  static String reason(Throwable failure) {
-    return failure instanceof UnresolvedAddressException ? "its name has no address"
-        : failure.getMessage() == null ? "no connection" : OutboundClient.shown(failure.getMessage());
   }
 }
