@@ -1,8 +1,6 @@
 package io.swarmd.model.container;
 
 import io.swarmd.api.Annotations;
-import io.swarmd.model.label.KnownLabels;
-import io.swarmd.model.label.Label;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.text.CommaSeparated;
 import java.util.Collections;
@@ -18,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * Parses a label of a service that configures its containers, such as {@code swarmd.shm-size=64m}. The label is named like the
- * attribute of Compose files, with hyphens. Each setting has a row in {@link KnownLabels}.
+ * attribute of Compose files, with hyphens. Each setting has a row in {@code KnownLabels}.
  *
  * @param <T> the type of the parsed value
  */
@@ -71,6 +69,11 @@ public final class ContainerSetting<T> {
       "swarmd.create-host-path", 0, text -> MountChoice.parse(text, List.of("true", "false"), Optional.of("true")))
       .thatProcessesHave(_ -> true);
 
+  private static final List<ContainerSetting<?>> ALL = List.of(GPUS, DEVICES, PRIVILEGED, RUNTIME, DEVICE_CGROUP_RULES, SHM_SIZE,
+      IPC, PID, USERNS_MODE, UTS, NETWORK_MODE, CGROUP, CGROUP_PARENT, DOMAINNAME, STORAGE_OPT, ANNOTATIONS, BLKIO_CONFIG,
+      OOM_KILL_DISABLE, CPUSET, CPU_SHARES, CPU_PERIOD, CPU_QUOTA, CPU_RT_PERIOD, CPU_RT_RUNTIME, CPU_COUNT, CPU_PERCENT, SELINUX,
+      CREATE_HOST_PATH);
+
   private final String label;
   private final int api;
   private final Function<String, T> reader;
@@ -96,19 +99,21 @@ public final class ContainerSetting<T> {
   }
 
   public static List<ContainerSetting<?>> all() {
-    return KnownLabels.all().stream().<ContainerSetting<?>>flatMap(label -> label.setting().stream()).toList();
+    return ALL;
   }
 
   /** Returns the settings that a service has. */
   public static List<ContainerSetting<?>> of(Annotations service) {
-    return !Label.anyIn(service.getLabelsMap()) ? List.of()
-        : all().stream().filter(setting -> setting.in(service).isPresent()).toList();
+    return labelled(service).filter(setting -> setting.in(service).isPresent()).toList();
   }
 
   /** Returns the first problem with the settings of a service, as a message for users. */
   public static Optional<String> validate(Annotations service) {
-    return !Label.anyIn(service.getLabelsMap()) ? Optional.empty()
-        : all().stream().flatMap(setting -> setting.problemIn(service).stream()).findFirst();
+    return labelled(service).flatMap(setting -> setting.problemIn(service).stream()).findFirst();
+  }
+
+  private static Stream<ContainerSetting<?>> labelled(Annotations service) {
+    return service.getLabelsCount() == 0 ? Stream.empty() : ALL.stream().filter(setting -> service.containsLabels(setting.label));
   }
 
   public Optional<String> problemIn(Annotations service) {

@@ -12,11 +12,10 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
+import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.files.PackedFiles;
-import io.swarmd.model.label.KnownLabels;
-import io.swarmd.model.label.Label;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.service.Stack;
@@ -81,7 +80,7 @@ public final class OneOff {
     spec.getAnnotationsBuilder().setName(name.substring(0, Math.min(name.length(), LONGEST_NAME - end.length())) + end)
         .putLabels(LABEL, name);
     origin.getAnnotations().getLabelsMap().forEach((label, value) -> {
-      if (KEPT.contains(label) || KnownLabels.ofServices(label).flatMap(Label::setting).isPresent()) {
+      if (KEPT.contains(label) || ContainerSetting.all().stream().anyMatch(setting -> setting.label().equals(label))) {
         spec.getAnnotationsBuilder().putLabels(label, value);
       }
     });

@@ -55,7 +55,8 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
   /** Empty for a service that is updated in the usual way. */
   public static Optional<RolloutPolicy> of(ServiceSpec spec) {
     try {
-      return isAsked(spec.getAnnotations()) && !runsToItsEnd(spec) ? Optional.of(parse(spec.getAnnotations())) : Optional.empty();
+      return isAsked(spec.getAnnotations()) && !Schedule.isJobOrScheduled(spec)
+          ? Optional.of(parse(spec.getAnnotations())) : Optional.empty();
     } catch (InvalidLabelException unreadable) {
       // It was stored by managers that did not know these labels.
       return Optional.empty();
@@ -65,11 +66,6 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
   /** Whether the spec has the label that promotes the waiting version. Managers never store it. */
   public static boolean promotes(ServiceSpec spec) {
     return Boolean.parseBoolean(value(spec.getAnnotations(), PROMOTE, ""));
-  }
-
-  /** Jobs and services with a schedule have no updates. */
-  public static boolean runsToItsEnd(ServiceSpec spec) {
-    return ServiceMode.of(spec).job() || Schedule.isSet(spec.getAnnotations());
   }
 
   /** Returns why the labels of a service are invalid, as a message for users. */
@@ -105,7 +101,7 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
   }
 
   private static void checkFits(RolloutPolicy policy, ServiceSpec spec) {
-    if (runsToItsEnd(spec)) {
+    if (Schedule.isJobOrScheduled(spec)) {
       throw new InvalidLabelException(policy.blueGreen() ? UPDATE : CANARY,
           "jobs and services with a schedule have no updates: their next run has the new version");
     }

@@ -2,7 +2,7 @@ package io.swarmd.model.route;
 
 import io.swarmd.api.Annotations;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.text.PastedText;
 import io.swarmd.model.text.VisibleText;
 import java.util.ArrayList;
@@ -66,7 +66,7 @@ public record Route(String host, int port, String path, boolean strip, boolean p
     try {
       boolean any = spec.getAnnotations().containsLabels(LABEL)
           && !parseAll(spec.getAnnotations().getLabelsOrThrow(LABEL)).isEmpty();
-      return any && RolloutPolicy.runsToItsEnd(spec)
+      return any && Schedule.isJobOrScheduled(spec)
           ? Optional.of("label " + LABEL + ": jobs and services with a schedule cannot have a route") : Optional.empty();
     } catch (IllegalArgumentException unreadable) {
       return Optional.of("label " + LABEL + ": " + unreadable.getMessage());

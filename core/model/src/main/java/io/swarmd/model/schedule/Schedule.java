@@ -2,7 +2,9 @@ package io.swarmd.model.schedule;
 
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.image.ImageName;
+import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.ServiceOption;
 import java.time.Duration;
 import java.util.List;
@@ -50,6 +52,11 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
   /** Whether labels of the service ask for a schedule, readable or not. */
   public static boolean isSet(Annotations service) {
     return isOurs(service) || isOfHelper(service);
+  }
+
+  /** Whether the service's tasks run to completion. Such a service has no rolling updates. */
+  public static boolean isJobOrScheduled(ServiceSpec spec) {
+    return ServiceMode.of(spec).job() || isSet(spec.getAnnotations());
   }
 
   private static boolean isOurs(Annotations service) {

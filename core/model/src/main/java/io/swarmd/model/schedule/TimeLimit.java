@@ -2,7 +2,6 @@ package io.swarmd.model.schedule;
 
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.text.PastedText;
 import io.swarmd.model.text.VisibleText;
 import java.time.Duration;
@@ -21,7 +20,7 @@ public record TimeLimit(String text, Duration span) {
 
   /** Empty also if the label cannot be read, which a manager of an earlier release may have stored. */
   public static Optional<TimeLimit> of(ServiceSpec spec) {
-    return Optional.ofNullable(spec.getAnnotations().getLabelsMap().get(LABEL)).filter(_ -> hasRuns(spec))
+    return Optional.ofNullable(spec.getAnnotations().getLabelsMap().get(LABEL)).filter(_ -> Schedule.isJobOrScheduled(spec))
         .flatMap(text -> parse(PastedText.trimmed(text)));
   }
 
@@ -33,17 +32,13 @@ public record TimeLimit(String text, Duration span) {
     }
   }
 
-  private static boolean hasRuns(ServiceSpec spec) {
-    return ServiceMode.of(spec).job() || Schedule.isSet(spec.getAnnotations());
-  }
-
   /** Returns why managers reject the label. */
   public static Optional<String> validate(ServiceSpec spec) {
     String text = spec.getAnnotations().getLabelsMap().get(LABEL);
     if (text == null || of(spec).isPresent()) {
       return Optional.empty();
     }
-    return Optional.of("label " + LABEL + (hasRuns(spec)
+    return Optional.of("label " + LABEL + (Schedule.isJobOrScheduled(spec)
         ? ": '" + VisibleText.value(text) + "' is no time from 1s to a year, write for example 90s, 10m or 1h30m"
         : " needs a job or a schedule: the tasks of other services have no end"));
   }

@@ -7,6 +7,7 @@ import io.swarmd.api.v1.Rollout;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.schedule.EffectiveService;
+import io.swarmd.model.schedule.Schedule;
 import java.util.Optional;
 
 /**
@@ -34,7 +35,7 @@ public final class RolloutTransitions {
   static Service.Builder asked(Service before, Service.Builder changed, boolean promotes) {
     boolean tried = before.getRollout().hasTrial();
     Optional<RolloutPolicy> policy = RolloutPolicy.of(changed.getSpec());
-    if (policy.isEmpty() || RolloutPolicy.runsToItsEnd(before.getSpec())) {
+    if (policy.isEmpty() || Schedule.isJobOrScheduled(before.getSpec())) {
       return ended(tried ? withPrevious(changed, atPrevious(before)) : changed);
     }
     boolean replaces = SpecChange.replacesTasks(before, changed.build());
@@ -62,7 +63,7 @@ public final class RolloutTransitions {
   /** A version whose update is paused must not reach more slots because the next one is tried. */
   private static boolean hasFailed(Service service) {
     return service.getUpdateStatus().getState() == UpdateState.PAUSED && service.hasPreviousSpec()
-        && !RolloutPolicy.runsToItsEnd(service.getPreviousSpec());
+        && !Schedule.isJobOrScheduled(service.getPreviousSpec());
   }
 
   private static Service atPrevious(Service service) {
@@ -137,7 +138,7 @@ public final class RolloutTransitions {
       return back.hasPreviousSpec() ? back : ended(back);
     }
     RolloutPolicy.of(back.getSpec()).filter(RolloutPolicy::blueGreen)
-        .filter(policy -> back.hasPreviousSpec() && !RolloutPolicy.runsToItsEnd(before.getSpec()))
+        .filter(policy -> back.hasPreviousSpec() && !Schedule.isJobOrScheduled(before.getSpec()))
         .filter(policy -> SpecChange.replacesTasks(before, back.build())).ifPresent(policy -> {
           begin(back, policy);
           askedToPromote(back, policy);

@@ -97,4 +97,9 @@ class ContainerSettingTest {
   private static boolean same(Annotations one, Annotations other) {
     return !KnownLabels.replaceTask(ServiceSpec.newBuilder().setAnnotations(one).build(), other);
   }
+
+  @Test
+  void listsTheSameSettingsAsKnownLabels() {
+    assertThat(ContainerSetting.all()).isEqualTo(KnownLabels.all().stream().flatMap(label -> label.setting().stream()).toList());
+  }
 }
