@@ -215,8 +215,11 @@ public final class RaftLog implements AutoCloseable {
       }
     }
 
-    /** Takes over the configuration once it is committed and the transition between two configurations is complete. */
-    private void refreshMembers() {
+    /**
+     * Takes over the configuration once it is committed and the transition between two configurations is complete. Synchronized,
+     * so that a slow reader cannot overwrite a newer list with the one that it read earlier.
+     */
+    private synchronized void refreshMembers() {
       RunningNode running = node.running().orElse(null);
       if (running == null) {
         return;

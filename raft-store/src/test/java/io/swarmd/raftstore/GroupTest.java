@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -43,6 +44,20 @@ class GroupTest {
               node == leader, true));
         });
       }
+    }
+  }
+
+  @Test
+  void readersRefreshTheMemberListOneAtATime() throws Exception {
+    try (TestCluster cluster = new TestCluster(root).start(1)) {
+      ManagerGroup group = cluster.leader().raft.group();
+      FutureTask<List<Member>> members = new FutureTask<>(group::members);
+      synchronized (group) {
+        Thread reader = Thread.ofPlatform().start(members);
+        await().atMost(PATIENCE).until(() -> members.isDone() || reader.getState() == Thread.State.BLOCKED);
+        assertThat(members).isNotDone();
+      }
+      assertThat(members.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).hasSize(1);
     }
   }
 

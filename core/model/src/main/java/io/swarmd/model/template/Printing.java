@@ -56,8 +56,8 @@ final class Printing {
   /** Prints values with spaces between them, and a line end. */
   static String printLine(List<Value> values, Budget budget) {
     StringBuilder printed = new StringBuilder();
-    for (Value value : values) {
-      append(printed, (printed.isEmpty() ? "" : " ") + plain(value, budget), budget);
+    for (int next = 0; next < values.size(); next++) {
+      append(printed, (next == 0 ? "" : " ") + plain(values.get(next), budget), budget);
     }
     return printed.append('\n').toString();
   }

@@ -104,6 +104,7 @@ class TemplateTest {
     "{{join \", \" \"a\" .Name \"c\"}}{{join \"x\"}}→a, web, c",
     "{{greet .Name}} {{\"you\" | greet}}→hello web hello you",
     "{{print 1 2 \"a\" 3 true}} {{println 1 \"a\" | len}}→1 2a3 true 4",
+    "{{println \"\" \"a\" | len}} {{println \"\" \"\" \"\" | len}}→3 3",
     "{{js \"it's <b>\"}}→it\\'s \\u003Cb\\u003E",
     "{{.Name | printf \"%s-%s\" \"a\" | len}}→5",
   })

@@ -270,6 +270,40 @@ class HostileClientsTest {
 
   @Test
   void newClientsWaitAtTheConnectionLimit() throws IOException {
+    List<SocketChannel> idle = new ArrayList<>();
+    try {
+      for (int number = 0; number < CONNECTIONS; number++) {
+        SocketChannel client = connect();
+        idle.add(client);
+        // The response proves that the server has accepted the connection.
+        write(client, "GET /things HTTP/1.1\r\nHost: any\r\n\r\n");
+        client.read(ByteBuffer.allocate(1));
+      }
+      whenInTime(this::othersAreServed);
+
+      int open = 0;
+      for (SocketChannel client : idle) {
+        open += isClosedByServer(client) ? 0 : 1;
+      }
+      assertThat(open).as("connections left open when one more client was served").isLessThan(CONNECTIONS);
+    } finally {
+      for (SocketChannel client : idle) {
+        client.close();
+      }
+    }
+  }
+
+  private static boolean isClosedByServer(SocketChannel client) throws IOException {
+    client.configureBlocking(false);
+    int count;
+    do {
+      count = client.read(ByteBuffer.allocate(1024));
+    } while (count > 0);
+    return count < 0;
+  }
+
+  @Test
+  void serverRecoversFromMoreClientsThanTheLimit() throws IOException {
     restart(SHORT, SHORT);
     for (int round = 0; round < 2; round++) {
       List<SocketChannel> crowd = new ArrayList<>();
