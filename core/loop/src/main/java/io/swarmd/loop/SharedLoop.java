@@ -1,49 +1,31 @@
 package io.swarmd.loop;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.random.RandomGenerator;
 
 /**
  * An environment whose loops share one loop of another environment, and so one thread, while they have little work: an event that
  * wakes several of them wakes only one thread. A loop with much work moves to its own thread until it is done, and so does one
  * that is woken while another runs a long task. Each is still a separate loop, closed separately. Thread-safe.
  */
-public final class SharedLoop implements Environment {
+public final class SharedLoop extends ForwardingEnvironment {
 
   /** A loop that works for longer gets its own thread, now and when it is woken next. */
   static final Duration LONG_TASK = Duration.ofMillis(1);
 
-  private final Environment environment;
   private final EventLoop shared;
   /** When the shared thread's current task started. */
   private volatile Optional<Long> taskStarted = Optional.empty();
 
   /** @param name of the shared loop */
   public SharedLoop(Environment environment, String name) {
-    this.environment = environment;
+    super(environment);
     this.shared = environment.newLoop(name);
-  }
-
-  @Override
-  public Instant now() {
-    return environment.now();
-  }
-
-  @Override
-  public long monotonicNanos() {
-    return environment.monotonicNanos();
-  }
-
-  @Override
-  public RandomGenerator random() {
-    return environment.random();
   }
 
   @Override

@@ -2,38 +2,21 @@ package io.swarmd.swarmd.manager;
 
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
-import java.time.Instant;
+import io.swarmd.loop.ForwardingEnvironment;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.random.RandomGenerator;
 
 /**
  * An environment that closes all its loops together. For parts that are created once per manager and have no close method; parts
  * that start and stop with each term close their loops themselves. Thread-safe.
  */
-final class OwnedLoops implements Environment, AutoCloseable {
+final class OwnedLoops extends ForwardingEnvironment implements AutoCloseable {
 
-  private final Environment environment;
   private final Queue<EventLoop> made = new ConcurrentLinkedQueue<>();
   private volatile boolean closed;
 
   OwnedLoops(Environment environment) {
-    this.environment = environment;
-  }
-
-  @Override
-  public Instant now() {
-    return environment.now();
-  }
-
-  @Override
-  public long monotonicNanos() {
-    return environment.monotonicNanos();
-  }
-
-  @Override
-  public RandomGenerator random() {
-    return environment.random();
+    super(environment);
   }
 
   @Override

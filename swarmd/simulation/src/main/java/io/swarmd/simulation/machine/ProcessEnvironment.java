@@ -2,22 +2,21 @@ package io.swarmd.simulation.machine;
 
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.loop.ForwardingEnvironment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.random.RandomGenerator;
 
 /** The environment of one process, with its own wall clock. When the process is killed, all its event loops stop. */
-public final class ProcessEnvironment implements Environment {
+public final class ProcessEnvironment extends ForwardingEnvironment {
 
-  private final Environment shared;
   private final List<EventLoop> loops = new ArrayList<>();
   private Duration clockShift = Duration.ZERO;
   private boolean dead;
 
-  public ProcessEnvironment(Environment shared, Duration clockShift) {
-    this.shared = shared;
+  public ProcessEnvironment(Environment environment, Duration clockShift) {
+    super(environment);
     this.clockShift = clockShift;
   }
 
@@ -38,22 +37,12 @@ public final class ProcessEnvironment implements Environment {
 
   @Override
   public Instant now() {
-    return shared.now().plus(clockShift);
-  }
-
-  @Override
-  public long monotonicNanos() {
-    return shared.monotonicNanos();
-  }
-
-  @Override
-  public RandomGenerator random() {
-    return shared.random();
+    return environment.now().plus(clockShift);
   }
 
   @Override
   public EventLoop newLoop(String name) {
-    EventLoop loop = shared.newLoop(name);
+    EventLoop loop = environment.newLoop(name);
     loops.add(loop);
     if (dead) {
       loop.close();

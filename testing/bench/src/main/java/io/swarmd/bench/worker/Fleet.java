@@ -109,10 +109,6 @@ public final class Fleet implements AutoCloseable {
     return tally.firstRunningNanos;
   }
 
-  public long sessionsLost() {
-    return tally.lost.get();
-  }
-
   /** The number of live tasks of each worker. */
   public IntSummaryStatistics spread() {
     return workers.stream().mapToInt(HollowWorker::liveTasks).summaryStatistics();
