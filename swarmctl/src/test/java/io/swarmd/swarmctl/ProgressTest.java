@@ -11,7 +11,7 @@ import io.swarmd.api.v1.ExplainTasksRequest;
 import io.swarmd.api.v1.ExplainTasksResponse;
 import io.swarmd.api.v1.WaitingGrpc;
 import io.swarmd.api.v1.WaitingTask;
-import io.swarmd.model.schedule.EffectiveService;
+import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.schedule.Schedule;
 import java.time.Duration;
 import java.time.Instant;

@@ -3,7 +3,7 @@ package io.swarmd.orchestrator;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.model.rollout.SlotVersions;
+import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskTemplate;

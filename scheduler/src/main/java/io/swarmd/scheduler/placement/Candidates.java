@@ -1,9 +1,9 @@
 package io.swarmd.scheduler.placement;
 
 import io.swarmd.api.Node;
-import io.swarmd.model.placement.NodeRanking;
-import io.swarmd.model.placement.NodeRanking.Level;
-import io.swarmd.model.placement.NodeRanking.Rank;
+import io.swarmd.model.ranking.NodeRanking;
+import io.swarmd.model.ranking.NodeRanking.Level;
+import io.swarmd.model.ranking.NodeRanking.Rank;
 import io.swarmd.scheduler.filter.Filters;
 import io.swarmd.scheduler.filter.Filters.Reason;
 import io.swarmd.scheduler.host.Host;

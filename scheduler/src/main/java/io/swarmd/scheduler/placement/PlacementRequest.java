@@ -2,7 +2,7 @@ package io.swarmd.scheduler.placement;
 
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.Team;
-import io.swarmd.model.placement.NodeRanking;
+import io.swarmd.model.ranking.NodeRanking;
 import io.swarmd.scheduler.filter.Filters;
 import io.swarmd.scheduler.volume.Volumes;
 import java.util.Optional;

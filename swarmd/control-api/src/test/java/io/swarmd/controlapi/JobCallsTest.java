@@ -12,7 +12,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceRequest.Rollback;
-import io.swarmd.model.schedule.EffectiveService;
+import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Table;

@@ -7,7 +7,6 @@ import io.swarmd.api.TaskSpec;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.label.KnownLabels;
-import io.swarmd.model.rollout.SlotVersions;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import java.util.Collection;

@@ -1,2 +1,2 @@
-/** Whether a task still matches its service's spec (orchestration sheet, section 4). */
+/** Which spec a task should run, and whether it still matches (orchestration sheet, section 4). */
 package io.swarmd.model.drift;

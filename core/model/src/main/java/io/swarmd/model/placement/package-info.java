@@ -1,2 +1,2 @@
-/** Ranks the nodes for a task (docs/reference/scheduling/nodes.md, 2.2). */
+/** Which nodes can run a task (docs/reference/scheduling/nodes.md). */
 package io.swarmd.model.placement;

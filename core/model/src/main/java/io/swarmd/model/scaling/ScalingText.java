@@ -2,7 +2,7 @@ package io.swarmd.model.scaling;
 
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.CountChange;
-import io.swarmd.model.schedule.EffectiveService;
+import io.swarmd.model.service.ServiceOption;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -30,7 +30,7 @@ public final class ScalingText {
   }
 
   private static String state(Service service) {
-    if (EffectiveService.isStopped(service.getSpec())) {
+    if (ServiceOption.STOPPED.isOn(service.getSpec())) {
       return "not scaled while it is stopped";
     }
     if (service.getSpec().getReplicated().getReplicas() == 0) {

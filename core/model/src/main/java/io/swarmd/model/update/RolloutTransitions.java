@@ -4,9 +4,9 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.Rollout;
+import io.swarmd.model.drift.EffectiveService;
+import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.rollout.RolloutPolicy;
-import io.swarmd.model.rollout.SlotVersions;
-import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.schedule.Schedule;
 import java.util.Optional;
 

@@ -4,7 +4,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.ScheduledRuns;
-import io.swarmd.model.schedule.EffectiveService;
+import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.schedule.PlannedTimes;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.time.WireTime;

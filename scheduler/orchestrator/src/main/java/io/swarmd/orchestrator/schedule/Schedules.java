@@ -3,7 +3,7 @@ package io.swarmd.orchestrator.schedule;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.model.schedule.EffectiveService;
+import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.service.ServiceMode;

@@ -4,7 +4,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.LimitedRun;
-import io.swarmd.model.schedule.EffectiveService;
+import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;

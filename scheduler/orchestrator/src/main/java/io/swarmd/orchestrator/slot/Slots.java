@@ -1,8 +1,8 @@
 package io.swarmd.orchestrator.slot;
 
 import io.swarmd.api.Task;
+import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.node.NodeFitness;
-import io.swarmd.model.schedule.EffectiveService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
 import io.swarmd.store.Index;

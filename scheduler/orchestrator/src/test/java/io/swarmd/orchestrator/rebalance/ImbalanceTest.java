@@ -3,11 +3,11 @@ package io.swarmd.orchestrator.rebalance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.Service;
-import io.swarmd.model.placement.NodeRanking;
-import io.swarmd.model.placement.NodeRanking.Level;
+import io.swarmd.model.ranking.NodeRanking;
+import io.swarmd.model.ranking.NodeRanking.Level;
+import io.swarmd.orchestrator.rebalance.RebalancePlan.Imbalance;
 import io.swarmd.orchestrator.rebalance.RebalancePlan.Imbalance.Place;
 import io.swarmd.orchestrator.rebalance.RebalancePlan.Imbalance.Shift;
-import io.swarmd.orchestrator.rebalance.RebalancePlan.Imbalance;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

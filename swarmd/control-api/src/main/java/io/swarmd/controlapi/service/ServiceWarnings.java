@@ -2,8 +2,8 @@ package io.swarmd.controlapi.service;
 
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.AdviseOnServiceResponse;
+import io.swarmd.model.label.AdviceRule;
 import io.swarmd.model.label.LabelWarnings;
-import io.swarmd.model.service.AdviceRule;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

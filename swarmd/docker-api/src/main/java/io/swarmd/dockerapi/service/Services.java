@@ -28,7 +28,7 @@ import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.dockerapi.image.BuiltImages;
 import io.swarmd.dockerapi.object.ServiceShapes;
-import io.swarmd.model.service.AdviceRule;
+import io.swarmd.model.label.AdviceRule;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;

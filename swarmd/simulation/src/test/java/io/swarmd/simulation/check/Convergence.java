@@ -6,7 +6,7 @@ import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.model.schedule.EffectiveService;
+import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;

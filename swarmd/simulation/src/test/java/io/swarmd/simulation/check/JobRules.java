@@ -3,7 +3,7 @@ package io.swarmd.simulation.check;
 import io.swarmd.api.ReplicatedJob;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
-import io.swarmd.model.schedule.EffectiveService;
+import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;

@@ -2,7 +2,7 @@ package io.swarmd.simulation.check;
 
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.ScheduledRuns;
-import io.swarmd.model.schedule.EffectiveService;
+import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;

@@ -1,4 +1,4 @@
-package io.swarmd.model.schedule;
+package io.swarmd.model.drift;
 
 import io.swarmd.api.Annotations;
 import io.swarmd.api.GlobalJob;
@@ -14,6 +14,7 @@ import io.swarmd.api.Version;
 import io.swarmd.api.v1.ScheduledRuns;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.restart.RestartRule;
+import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.startorder.StartOrder;

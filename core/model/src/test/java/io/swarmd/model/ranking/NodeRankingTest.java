@@ -1,4 +1,4 @@
-package io.swarmd.model.placement;
+package io.swarmd.model.ranking;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,8 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeSpec.Availability;
 import io.swarmd.api.NodeStatus.State;
 import io.swarmd.api.Service;
-import io.swarmd.model.placement.NodeRanking.Rank;
+import io.swarmd.model.placement.NodeRules;
+import io.swarmd.model.ranking.NodeRanking.Rank;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

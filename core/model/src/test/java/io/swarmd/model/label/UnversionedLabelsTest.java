@@ -1,4 +1,4 @@
-package io.swarmd.model.service;
+package io.swarmd.model.label;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

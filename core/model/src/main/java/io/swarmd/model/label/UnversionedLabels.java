@@ -1,8 +1,6 @@
-package io.swarmd.model.service;
+package io.swarmd.model.label;
 
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.model.label.KnownLabels;
-import io.swarmd.model.label.Label;
 import java.util.Map;
 import java.util.TreeMap;
 

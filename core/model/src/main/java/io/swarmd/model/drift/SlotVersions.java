@@ -1,11 +1,11 @@
-package io.swarmd.model.rollout;
+package io.swarmd.model.drift;
 
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.Rollout;
-import io.swarmd.model.schedule.EffectiveService;
-import io.swarmd.model.service.UnversionedLabels;
+import io.swarmd.model.label.UnversionedLabels;
+import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.task.Slot;
 
 /**

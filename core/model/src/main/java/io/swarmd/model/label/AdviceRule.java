@@ -1,13 +1,10 @@
-package io.swarmd.model.service;
+package io.swarmd.model.label;
 
 import io.swarmd.api.Mount;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.model.engine.EngineNeed;
-import io.swarmd.model.label.KnownLabels;
-import io.swarmd.model.label.Label;
-import io.swarmd.model.label.LabelWarnings;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.ExecJob;

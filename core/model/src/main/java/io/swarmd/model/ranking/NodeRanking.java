@@ -1,4 +1,4 @@
-package io.swarmd.model.placement;
+package io.swarmd.model.ranking;
 
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Node;
