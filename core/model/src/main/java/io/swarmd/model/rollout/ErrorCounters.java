@@ -1,6 +1,7 @@
 package io.swarmd.model.rollout;
 
 import io.swarmd.api.Annotations;
+import io.swarmd.model.text.LimitedText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ public record ErrorCounters(int port, String path, Counter bad, Counter all) {
 
   /** The value of the label that takes the counts of the doors, and what it stands for. */
   public static final String ROUTE = "route";
+  private static final int MAX_REGEX_STEPS = 1_000_000;
   private static final ErrorCounters OF_DOORS = new ErrorCounters(0, "", new Counter("", List.of()), new Counter("", List.of()));
 
   private static final int LONGEST = 1_000;
@@ -40,7 +42,7 @@ public record ErrorCounters(int port, String path, Counter bad, Counter all) {
 
     boolean isMetBy(Map<String, String> labels) {
       String has = labels.getOrDefault(label, "");
-      boolean fits = operator.endsWith("~") ? Pattern.matches(value, new LimitedText(has)) : has.equals(value);
+      boolean fits = operator.endsWith("~") ? Pattern.matches(value, new LimitedText(has, MAX_REGEX_STEPS)) : has.equals(value);
       return fits != operator.startsWith("!");
     }
   }
@@ -83,40 +85,6 @@ public record ErrorCounters(int port, String path, Counter bad, Counter all) {
       return Optional.of(counter);
     } catch (PatternSyntaxException unreadable) {
       return Optional.empty();
-    }
-  }
-
-  /** Ends a match that backtracks without end. Nothing else can stop its thread. */
-  private static final class LimitedText implements CharSequence {
-
-    private final String text;
-    private int stepsLeft = 1_000_000;
-
-    LimitedText(String text) {
-      this.text = text;
-    }
-
-    @Override
-    public char charAt(int index) {
-      if (--stepsLeft < 0) {
-        throw new IllegalStateException("a regular expression takes too long");
-      }
-      return text.charAt(index);
-    }
-
-    @Override
-    public int length() {
-      return text.length();
-    }
-
-    @Override
-    public CharSequence subSequence(int start, int end) {
-      return text.subSequence(start, end);
-    }
-
-    @Override
-    public String toString() {
-      return text;
     }
   }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.protobuf.ProtocolMessageEnum;
 import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.model.text.LimitedText;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -139,43 +140,9 @@ public record Filters(Map<String, List<String>> values) {
         return false;
       }
       try {
-        return Pattern.compile(expression).matcher(new Counted(name, new int[1])).find();
-      } catch (PatternSyntaxException | TooLong unfit) {
+        return Pattern.compile(expression).matcher(new LimitedText(name, MAX_LOOKS)).find();
+      } catch (PatternSyntaxException | IllegalStateException unfit) {
         return false;
-      }
-    }
-
-    private static final class TooLong extends RuntimeException {
-
-      TooLong() {
-        super("", null, false, false);
-      }
-    }
-
-    /** A text that throws after a number of reads. */
-    private record Counted(CharSequence text, int[] looks) implements CharSequence {
-
-      @Override
-      public char charAt(int index) {
-        if (++looks[0] > MAX_LOOKS) {
-          throw new TooLong();
-        }
-        return text.charAt(index);
-      }
-
-      @Override
-      public int length() {
-        return text.length();
-      }
-
-      @Override
-      public CharSequence subSequence(int start, int end) {
-        return new Counted(text.subSequence(start, end), looks);
-      }
-
-      @Override
-      public String toString() {
-        return text.toString();
       }
     }
   }
