@@ -2,8 +2,8 @@ package io.swarmd.store;
 
 import com.google.protobuf.Message;
 import io.swarmd.api.Extension;
+import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.record.UnreadableRecordException;
-import io.swarmd.model.release.InternalRecord;
 import java.util.List;
 import java.util.Optional;
 

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.UpdateDoorSettingsRequest;
 import io.swarmd.model.certificate.CertificateText;
-import io.swarmd.model.release.Need;
+import io.swarmd.model.feature.Need;
 import io.swarmd.model.text.PastedText;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;

@@ -12,7 +12,7 @@ import io.swarmd.api.v1.RequestSwarmBackupRequest;
 import io.swarmd.api.v1.SwarmBackupState;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
-import io.swarmd.model.release.Need;
+import io.swarmd.model.feature.Need;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;

@@ -4,7 +4,7 @@ import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Service;
 import io.swarmd.api.SubscribeLogsRequest;
 import io.swarmd.api.Task;
-import io.swarmd.model.release.Need;
+import io.swarmd.model.feature.Need;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.swarmctl.command.ArgumentRule;

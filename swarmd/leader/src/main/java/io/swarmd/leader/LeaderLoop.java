@@ -13,7 +13,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Metrics;
 import io.swarmd.membership.machine.CoLocatedEngines;
-import io.swarmd.model.release.Need;
+import io.swarmd.model.feature.Need;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.scaling.TaskUse;

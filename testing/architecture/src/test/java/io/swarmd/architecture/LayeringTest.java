@@ -181,6 +181,9 @@ class LayeringTest {
   @ArchTest static final ArchRule packagesAreFreeOfCycles =
       slices().matching("io.swarmd.(*)..").should().beFreeOfCycles();
 
+  @ArchTest static final ArchRule packagesOfTheModelAreFreeOfCycles =
+      slices().matching("io.swarmd.model.(**)").should().beFreeOfCycles();
+
   @ArchTest static final ArchRule packagesOfTheDaemonAreFreeOfCycles =
       slices().matching("io.swarmd.swarmd.(**)").should().beFreeOfCycles();
 

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  * A stored field that the first release does not have. {@code StoredFieldsTest} fails for one that is not listed here.
  *
  * <p>A manager exits when the log changes a top-level field that it does not know. It keeps unknown fields within other fields,
- * but does not act on them: if that can harm a user, {@link Need#of} has to detect it.
+ * but does not act on them: if that can harm a user, {@code Need.of} has to detect it.
  *
  * @param since the first release that has it
  * @param use what users know it as

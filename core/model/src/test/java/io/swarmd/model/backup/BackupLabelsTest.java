@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.model.release.Need;
+import io.swarmd.model.feature.Need;
 import io.swarmd.model.release.Release;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,7 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.swarmd.api.Extension;
 import io.swarmd.api.v1.AuditEvent;
 import io.swarmd.model.access.Policy;
-import io.swarmd.model.release.InternalRecord;
+import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;

@@ -13,7 +13,7 @@ import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.backup.SwarmBackupRecord;
-import io.swarmd.model.release.Need;
+import io.swarmd.model.feature.Need;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Records;
 import io.swarmd.store.StoreException;

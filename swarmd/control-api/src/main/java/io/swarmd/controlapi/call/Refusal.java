@@ -3,7 +3,7 @@ package io.swarmd.controlapi.call;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.User;
-import io.swarmd.model.release.InternalRecord;
+import io.swarmd.model.feature.InternalRecord;
 import java.util.Optional;
 
 /** Creates gRPC errors with the codes and texts that clients match on. */

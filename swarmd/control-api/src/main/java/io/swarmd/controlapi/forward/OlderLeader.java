@@ -19,7 +19,7 @@ import io.swarmd.api.UpdateConfigRequest;
 import io.swarmd.api.UpdateSecretRequest;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.Volume;
-import io.swarmd.model.release.Need;
+import io.swarmd.model.feature.Need;
 import io.swarmd.model.release.Release;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;

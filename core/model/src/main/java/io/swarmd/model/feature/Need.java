@@ -1,4 +1,4 @@
-package io.swarmd.model.release;
+package io.swarmd.model.feature;
 
 import com.google.protobuf.Message;
 import io.swarmd.api.Annotations;
@@ -19,6 +19,7 @@ import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.label.Label;
 import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.schedule.Schedule;
 import java.util.Collection;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.swarmd.model.release;
+package io.swarmd.model.feature;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
