@@ -40,7 +40,6 @@ public enum ReasonCode {
   DUMP_FAILED("the dump command ended with ", String::contains);
 
   private final String phrase;
-  @SuppressWarnings("ImmutableEnumChecker")
   private final BiPredicate<String, String> position;
 
   ReasonCode(String phrase, BiPredicate<String, String> position) {
