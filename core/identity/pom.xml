@@ -102,7 +102,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <!-- As the daemon has it: see ServerNames, and AsTheDaemonHasIt among the tests. -->
+            <!-- As the daemon has it: see ServerNames, and BoringSslExtension among the tests. -->
             <jdk.tls.server.disableExtensions>server_name</jdk.tls.server.disableExtensions>
             <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
           </systemPropertyVariables>

@@ -412,7 +412,7 @@ public final class Agent implements AutoCloseable {
     /** Adds the reason to a description that has none. */
     void addTo(NodeDescription.Builder node) {
       if (isFull() && DiskLabels.full(node.build()).isEmpty()) {
-        node.getEngineBuilder().putLabels(DiskLabels.FULL, "a task could not begin: " + NO_SPACE);
+        node.getEngineBuilder().putLabels(DiskLabels.FULL, "a task could not start: " + NO_SPACE);
       }
     }
   }

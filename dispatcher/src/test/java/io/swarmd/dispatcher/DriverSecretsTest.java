@@ -141,7 +141,7 @@ class DriverSecretsTest {
     assertThat(fixture.task("t1").getStatus().getErr()).isEqualTo("waits for secret vaulted from secret driver \"vault\"");
     fixture.environment.runFor(Duration.ofSeconds(2));
     assertThat(fixture.task("t1").getStatus().getErr())
-        .isEqualTo("secret vaulted is missing: secret driver \"vault\" has not answered within 30 s");
+        .isEqualTo("secret vaulted is missing: secret driver \"vault\" has not responded within 30 s");
     assertThat(questions.getFirst().answer()).as("the call is ended").isDone();
   }
 

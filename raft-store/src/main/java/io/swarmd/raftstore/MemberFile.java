@@ -36,7 +36,7 @@ record MemberFile(String clusterId, PeerId peer, boolean founder) {
       return Optional.of(member);
     } catch (IllegalArgumentException | CharacterCodingException damaged) {
       throw new IOException("the file " + file + " is damaged: " + damaged.getMessage()
-          + "; bring it back from a copy, or empty the state directory and join again", damaged);
+          + "; restore it from a backup, or empty the state directory and join again", damaged);
     }
   }
 

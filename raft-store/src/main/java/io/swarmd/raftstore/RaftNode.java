@@ -94,8 +94,8 @@ final class RaftNode implements Incoming.Host {
           ? new ForceNewCluster(directory, currentDirectory(), settings.address()).as(known.get(), start.raftId(), keeper)
           : known.get());
     } else if (Files.exists(directory.log())) {
-      throw new IOException("the file " + directory.memberFile() + " is missing beside a Raft log: bring it back from "
-          + "a copy, or empty the state directory and join again");
+      throw new IOException("the file " + directory.memberFile()
+          + " is missing beside a Raft log: restore it from a backup, or empty the state directory and join again");
     } else if (settings.start() instanceof RaftSettings.Start.Found found) {
       beginAs(new PeerId(found.raftId(), settings.nodeId()), true);
     } else if (settings.start() instanceof RaftSettings.Start.Alone) {
@@ -337,7 +337,7 @@ final class RaftNode implements Incoming.Host {
       try (DurableMark answered = DurableMark.open(directory.durableMark())) {
         LogInspection.Contents contents = new LogInspection(current, answered.mark(), state.snapshotIndex()).inspect();
         List<PeerId> before = new GroupRecord(current).leaveOnly(self, address, contents);
-        log.warn("going on without the other managers; the members were {}, the only one is {} now", before, self);
+        log.warn("continuing without the other managers; the members were {}, the only one is {} now", before, self);
       }
       alone.save(directory.memberFile());
       return alone;

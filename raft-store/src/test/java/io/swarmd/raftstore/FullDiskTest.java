@@ -70,8 +70,8 @@ class FullDiskTest {
       fill(disk.resolve("fill"));
       Map<String, String> acknowledged = new TreeMap<>();
       CompletableFuture<Void> refused = writeUntilRefused(cluster, manager.store, acknowledged);
-      assertThat(manager.store.failure).hasMessage("the Raft log in " + manager.directory + " cannot be written: no "
-          + "space left on device: make room for this node to go on; what was acknowledged is kept");
+      assertThat(manager.store.failure).hasMessage("the Raft log in " + manager.directory + " cannot be written: no space left "
+          + "on device: free disk space for this node to continue; acknowledged writes are kept");
       manager.close();
       assertThatThrownBy(() -> refused.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).isInstanceOf(ExecutionException.class);
 

@@ -144,8 +144,8 @@ class LogStateMachineTest {
   @Test
   void aFailedLogAndARemovalAreReported() {
     machine.notifyLogFailed(new IOException("No space left on device"), null);
-    assertThat(store.failure).hasMessage("the Raft log in " + root + " cannot be written: no space left on device: "
-        + "make room for this node to go on; what was acknowledged is kept");
+    assertThat(store.failure).hasMessage("the Raft log in " + root + " cannot be written: no space left on device: free disk "
+        + "space for this node to continue; acknowledged writes are kept");
     machine.notifyServerShutdown(RoleInfoProto.getDefaultInstance(), false);
     assertThat(store.failure).as("only the first is reported").hasMessageStartingWith("the Raft log");
   }

@@ -55,12 +55,12 @@ public final class SwarmctlMain {
   private static final int PIPE = 0x1000;
   private static final int SOCKET = 0xc000;
   private static final List<Example> FIRST_STEPS = List.of(
-      new Example("swarmctl node ls", "the machines of the swarm"),
+      new Example("swarmctl node ls", "list the nodes of the swarm"),
       new Example("swarmctl service create --name web --image nginx --replicas 3 --wait", "run three containers"),
-      new Example("swarmctl service ps web", "where they run, and what became of earlier ones"),
-      new Example("swarmctl service scale web=5", "run more of them"),
-      new Example("swarmctl service logs --follow web", "what they write"),
-      new Example("swarmctl service rm web", "end them"));
+      new Example("swarmctl service ps web", "list their current and past tasks"),
+      new Example("swarmctl service scale web=5", "scale to five replicas"),
+      new Example("swarmctl service logs --follow web", "follow their logs"),
+      new Example("swarmctl service rm web", "remove the service"));
   private static final Command VERSION = Command.of("version", "Print the version", "",
       ArgumentRule.none("version command takes no arguments"), List.of(),
       in -> in.out().println(NAME + " swarmd " + ProgramVersion.TEXT));
@@ -110,15 +110,15 @@ public final class SwarmctlMain {
   static Catalogue catalogue(Function<String, String> environment) {
     Supplier<Catalogue> whole = () -> catalogue(environment);
     return new Catalogue(NAME, "Control a swarm cluster", Program.flags(environment), FIRST_STEPS, List.of(
-        Section.of("What runs", ServiceCommands.group(), StackCommands.group(), TaskCommands.group(), RouteCommands.group(),
+        Section.of("Workloads", ServiceCommands.group(), StackCommands.group(), TaskCommands.group(), RouteCommands.group(),
             PortForward.command()),
-        Section.of("What it is given", DependencyCommands.configs(), ImageCommands.group(), NetworkCommands.group(),
+        Section.of("Resources", DependencyCommands.configs(), ImageCommands.group(), NetworkCommands.group(),
             RegistryCommands.group(), DependencyCommands.secrets(), VolumeCommands.group()),
-        Section.of("The swarm itself", AccessCommands.group(), AuditCommand.command(), BackupCommands.group(),
+        Section.of("Swarm management", AccessCommands.group(), AuditCommand.command(), BackupCommands.group(),
             ClusterCommands.group(), NodeCommands.group(), HealthCommand.command(),
             WatchCommand.command(), WebhookCommands.group()),
-        Section.of("Objects of programs around it", ExtensionCommands.group(), DependencyCommands.resources()),
-        Section.of("This program", LoginCommands.login(), LoginCommands.logout(), CompletionCommands.group(),
+        Section.of("Extensions", ExtensionCommands.group(), DependencyCommands.resources()),
+        Section.of("Client", LoginCommands.login(), LoginCommands.logout(), CompletionCommands.group(),
             Help.command(whole), VERSION)),
         List.of(CompletionCommands.suggest(whole), ManualCommand.of(whole)));
   }

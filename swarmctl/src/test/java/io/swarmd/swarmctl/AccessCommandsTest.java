@@ -121,23 +121,23 @@ class AccessCommandsTest {
       memebrs: [a]                 | teams.pay.memebrs is not known: did you mean members?
       admins: [a]                  | teams.pay.admins is not known: it belongs to the top level
       mounts: [/a]                 | teams.pay.mounts is not known: it belongs below a team's allow
-      ports: 80                    | teams.pay.ports stands also in line 4
+      ports: 80                    | teams.pay.ports is also defined in line 4
       stacks: [pay, SHOP]          | teams.pay.stacks[1] is SHOP, which team shop has already
-      stacks: [007]                | teams.pay.stacks[0] must be a text: write it in quotes
+      stacks: [007]                | teams.pay.stacks[0] must be a string: write it in quotes
       quota: {memory: 16}          | teams.pay.quota.memory must be a size of 1m or more
       quota: {memory: 16 gigs}     | teams.pay.quota.memory must be a size
       quota: {cpus: 0}             | teams.pay.quota.cpus must be a number above 0
       quota: {tasks: 1.5}          | teams.pay.quota.tasks must be a whole number
       quota: 8                     | teams.pay.quota must be a map
-      nodes: [node.lables.a==b]    | teams.pay.nodes[0] is no constraint: constraint key 'node.lables.a' does not exist
-      nodes: team=pay              | teams.pay.nodes[0] is no constraint
+      nodes: [node.lables.a==b]    | teams.pay.nodes[0] is not a valid constraint: constraint key 'node.lables.a' does not exist
+      nodes: team=pay              | teams.pay.nodes[0] is not a valid constraint
       members: [*]                 | YAML takes * for an alias
       members: a, b                | teams.pay.members has a comma
-      members: [ou: pay]           | teams.pay.members[0] must be a text
+      members: [ou: pay]           | teams.pay.members[0] must be a string
       members: ["unit:pay"]        | teams.pay.members[0] is unit:pay: write a name, or begin with ou:
-      members: ["token:ci"]        | teams.pay.members[0] is token:ci, which is not below tokens
+      members: ["token:ci"]        | teams.pay.members[0] is token:ci, which is not listed under tokens
       members: ["oidc:pay"]        | teams.pay.members[0] is oidc:pay, but there is no provider
-      members: ["a\\tb"]           | teams.pay.members[0] has a character that cannot be seen
+      members: ["a\\tb"]           | teams.pay.members[0] has an invisible character
       allow: {mounts: [/a/../b]}   | teams.pay.allow.mounts[0] must be a path
       allow: {secrets: ["tls*"]}   | teams.pay.allow.secrets[0] is tls*, but there are no patterns
       """)

@@ -100,7 +100,7 @@ class ChangeTranscriptTest {
       "node demote vm | attempting to demote the last manager of the swarm | promote another node first",
       "service update sheet1 --name other | renaming services is not supported "
           + "| create one with the new name, then remove this one",
-      "network create --name n1 | name conflicts with an existing object | choose another name, or remove what has it"})
+      "network create --name n1 | name conflicts with an existing object | choose another name, or remove the existing object"})
   void adviceFollowsTheManagersError(String typed, String reason, String wayOut) {
     line.control.refusal = Status.UNKNOWN.withDescription(reason);
     assertThat(line.run(typed.split(" "))).isEqualTo(255);

@@ -261,7 +261,7 @@ class CommandLineTest {
   void managersErrorsPrintNoUsage() {
     line.control.refusal = Status.ALREADY_EXISTS.withDescription("name conflicts with an existing object");
 
-    assertThat(line.fails("name conflicts with an existing object: choose another name, or remove what has it", "service",
+    assertThat(line.fails("name conflicts with an existing object: choose another name, or remove the existing object", "service",
         "create", "--name", "x", "--image", "y"))
         .isEmpty();
   }

@@ -138,7 +138,7 @@ class ComposeAttributesTest {
   void relativeTargetIsRejected() throws IOException {
     String file = file("services: {web: {image: x, volumes: ['data:data']}}\nvolumes: {data: {}}");
 
-    line.fails(file + ":1: services.web.volumes.0 mounts at data, which is no absolute path: begin it with /",
+    line.fails(file + ":1: services.web.volumes.0 mounts at data, which is not an absolute path: begin it with /",
         "stack", "deploy", "-c", file, "shop");
     assertThat(line.control.changes).isEmpty();
   }
@@ -147,7 +147,7 @@ class ComposeAttributesTest {
   void missingReadOnlyFileGetsAWarning() throws IOException {
     web("volumes: ['./web.cnf:/etc/web.conf:ro']");
 
-    assertThat(line.err).contains("web.cnf, which is not there: the task gets an empty folder");
+    assertThat(line.err).contains("web.cnf, which does not exist: the task gets an empty directory");
   }
 
   @Test

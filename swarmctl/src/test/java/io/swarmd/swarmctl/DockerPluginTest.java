@@ -85,7 +85,7 @@ class DockerPluginTest {
   @Test
   @Needs("docker")
   void dockerShowsItsHelp() throws Exception {
-    assertThat(run("docker", "--help").out).containsPattern("deploy\\* +Make or update a stack from Compose files");
+    assertThat(run("docker", "--help").out).containsPattern("deploy\\* +Deploy or update a stack from Compose files");
     assertThat(run("docker", "deploy", "--help").out).contains("docker deploy <stack> [flags]");
   }
 

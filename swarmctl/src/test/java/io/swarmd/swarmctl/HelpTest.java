@@ -26,7 +26,7 @@ class HelpTest {
   @Test
   void overviewShowsGroupsFirstStepsAndExitCodes() {
     assertThat(line.shows("--help")).startsWith("Control a swarm cluster\n\nUsage:\n  swarmctl <command>\n")
-        .contains("First steps:\n", "\n  swarmctl node ls\n", "What runs:\n  service   ", "\n  255   ")
+        .contains("First steps:\n", "\n  swarmctl node ls\n", "Workloads:\n  service   ", "\n  255   ")
         .doesNotContain("__")
         .isEqualTo(line.shows()).isEqualTo(line.shows("help"));
   }

@@ -130,8 +130,8 @@ class LogCommandsTest {
     assertThat(since("2026-11-21")).isEqualTo(Instant.parse("2026-11-21T00:00:00Z"));
     assertThat(since("1700000000.25")).isEqualTo(Instant.ofEpochSecond(1_700_000_000, 250_000_000));
     assertThat(since("0")).isEqualTo(Instant.EPOCH);
-    line.fails("invalid argument \"yesterday\" for \"--since\" flag: must be a time like 2026-11-21T03:12:00Z, seconds "
-        + "since 1970, or a span like 42m", "service", "logs", "--since", "yesterday", "web");
+    line.fails("invalid argument \"yesterday\" for \"--since\" flag: must be a time like 2026-11-21T03:12:00Z, seconds since "
+        + "1970, or a duration like 42m", "service", "logs", "--since", "yesterday", "web");
   }
 
   private Instant since(String text) {

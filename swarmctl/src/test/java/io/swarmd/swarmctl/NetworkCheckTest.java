@@ -152,8 +152,8 @@ class NetworkCheckTest {
         w2    w1  0.3 ms  ok
 
         ===> Likely causes
-        only small packets pass from m1 to w2, from w1 to w2: let packets of 1500 bytes pass between the machines, or make the \
-        network again with "--opt com.docker.network.driver.mtu=1400", as an existing one keeps its size
+        only small packets pass from m1 to w2, from w1 to w2: let packets of 1500 bytes pass between the machines, or recreate the \
+        network with "--opt com.docker.network.driver.mtu=1400", as an existing one keeps its size
         """);
     assertThat(line.err).isEmpty();
   }
@@ -196,7 +196,7 @@ class NetworkCheckTest {
 
     assertThat(line.run("network", "check", "back")).isEqualTo(1);
     assertThat(line.out.lines().filter(row -> row.contains("no answer") && row.contains("n29"))).hasSize(20);
-    assertThat(line.out).contains("\n361 ways carry packets: --format json shows them all\n").doesNotContain("  ok\n");
+    assertThat(line.out).contains("\n361 paths carry packets: --format json shows them all\n").doesNotContain("  ok\n");
   }
 
   @Test

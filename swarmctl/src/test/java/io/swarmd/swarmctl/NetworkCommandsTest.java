@@ -75,7 +75,7 @@ class NetworkCommandsTest {
     network("free", false);
     line.typed = "n\n";
     assertThat(line.run("network", "prune")).isEqualTo(255);
-    assertThat(line.err).endsWith("Go on? [y/N] Error: nothing was removed\n");
+    assertThat(line.err).endsWith("Continue? [y/N] Error: nothing was removed\n");
     assertThat(line.control.changes).isEmpty();
     line.typed = "y\n";
     assertThat(line.shows("network", "prune")).isEqualTo("free\n");

@@ -59,7 +59,7 @@ class NoManagerTest {
         "CallOptions deadline exceeded after 19.999950125s. Name resolution delay 0.0 seconds.")))
         .startsWith("the manager did not answer in time");
     assertThat(FailureReason.of(Status.UNAVAILABLE.withDescription("io exception")))
-        .startsWith("the manager ended the connection");
+        .startsWith("the manager closed the connection");
     assertThat(FailureReason.of(Status.UNIMPLEMENTED)).startsWith("this manager cannot do that");
     assertThat(FailureReason.of(Status.UNAVAILABLE.withDescription("The swarm does not have a leader")))
         .isEqualTo("The swarm does not have a leader");

@@ -102,8 +102,8 @@ class ReachCommandsTest {
     line.fails("task missing", "task", "exec");
     line.fails("command missing", "task", "exec", "web.1");
     line.fails("task web.9 not found", "task", "exec", "web.9", "sh");
-    line.fails("\"web\" is no port: numbers go from 1 to 65535", "port-forward", "web.1", "web");
-    line.fails("\"1:2:3\" is no port: it is written as 80, or as 8080:80 for another one here", "port-forward", "web.1",
+    line.fails("\"web\" is not a valid port: must be from 1 to 65535", "port-forward", "web.1", "web");
+    line.fails("\"1:2:3\" is not a valid port: write 80, or 8080:80 for a different local port", "port-forward", "web.1",
         "1:2:3");
     assertThat(task.opened).isEmpty();
   }

@@ -144,8 +144,8 @@ class RealComposeFilesTest {
         """;
     file("compose.yaml", compose);
     String file = folder.resolve("compose.yaml").toString();
-    line.fails(file + ":4: services.login.environment.PASSWORD cannot be filled: required variable PG_PASS is missing a value: "
-        + "database password required", "stack", "deploy", "-c", file, "app");
+    line.fails(file + ":4: services.login.environment.PASSWORD cannot be interpolated: required variable PG_PASS is missing a "
+        + "value: database password required", "stack", "deploy", "-c", file, "app");
 
     file("passwords", "PG_PASS=secret\n");
     assertThat(container(deploy(compose, "--env-file", folder.resolve("passwords").toString()).get("login")).getEnvList())

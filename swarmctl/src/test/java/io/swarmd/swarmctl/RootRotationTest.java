@@ -92,8 +92,8 @@ class RootRotationTest {
         "cluster", "update", "default", "--ca-key", "x");
     line.fails("--ca-cert: cannot read /no/such/file: no such file or directory",
         "cluster", "update", "default", "--ca-cert", "/no/such/file");
-    line.fails("no root CA rotation is under way", "cluster", "update", "default", "--abort-ca-rotation");
-    line.fails("--abort-ca-rotation cannot go together with --rotate-ca or --ca-cert",
+    line.fails("no root CA rotation is in progress", "cluster", "update", "default", "--abort-ca-rotation");
+    line.fails("--abort-ca-rotation cannot be combined with --rotate-ca or --ca-cert",
         "cluster", "update", "default", "--abort-ca-rotation", "--rotate-ca");
     assertThat(line.control.changes).isEmpty();
   }

@@ -172,9 +172,9 @@ class StackDeploymentTest {
   @CsvSource(delimiter = '|', value = {
       "ipc: 'container:db'       | services.web.ipc has a wrong value: \"container:db\" is impossible on a cluster: "
           + "that container may run on another node",
-      "cpuset: one               | services.web.cpuset has a wrong value: \"one\" names no processors: write 0-3 or 0,2",
-      "'deploy: {labels: {swarmd.shm-size: lots}}' | services.web.deploy.labels has a wrong label swarmd.shm-size: "
-          + "\"lots\" is no size: write 64m",
+      "cpuset: one               | services.web.cpuset has a wrong value: \"one\" is not a CPU list: write 0-3 or 0,2",
+      "'deploy: {labels: {swarmd.shm-size: lots}}' | services.web.deploy.labels has a wrong label swarmd.shm-size: \"lots\" is "
+          + "not a size: write 64m",
       "volumes_from: ['container:x'] | services.web.volumes_from names a container, which may run on another node: "
           + "name a service",
       "'ports: [\"9000-9005:99\"]' | services.web.ports.0 publishes one port at a range, which does not work on a cluster: "

@@ -192,7 +192,7 @@ class StackFilesTest {
 
     refused("cannot send ./big with the stack: it has 1100 KiB packed, and the limit is 1000 KiB; put it into the image, or "
         + "mount a volume", web("./big:/big:ro"), FROM_A_LAPTOP);
-    refused("mounts ./missing, which is not there: make it, or remove the mount", web("./missing:/m:ro"), FROM_A_LAPTOP);
+    refused("mounts ./missing, which does not exist: create it, or remove the mount", web("./missing:/m:ro"), FROM_A_LAPTOP);
     assertThat(container(deploy(web("./big:/big:ro"))).getMounts(0).getSource()).isEqualTo(folder + "/big");
     assertThat(line.err).contains("mounts ./big of this node, and does not send it: it has 1100 KiB packed");
   }

@@ -229,7 +229,7 @@ class StackImagesTest {
     Files.writeString(folder.resolve("broken"), "");
     assertThat(image(deploy(file("image: nginx\npull_policy: never")))).startsWith("shop-web:");
     String file = file("image: nginx\npull_policy: build");
-    line.fails(file + ":4: services.web.pull_policy is build, but the service does not say what: add build: FOLDER",
+    line.fails(file + ":4: services.web.pull_policy is build, but the service has no build context: add build: DIRECTORY",
         "stack", "deploy", "-c", file, "shop");
   }
 
@@ -249,9 +249,9 @@ class StackImagesTest {
     Files.writeString(folder.resolve("broken"), "");
     assertThat(line.run("stack", "deploy", "-c", file, "shop")).isEqualTo(255);
     assertThat(line.err).isEqualTo(
-        "building it\nError: " + file + ":3: services.web.build cannot be built: docker says why above\n");
+        "building it\nError: " + file + ":3: services.web.build cannot be built: see docker's output above\n");
     line.run("stack", "deploy", "-c", file("image: own/web\nbuild: ."), "shop");
-    assertThat(line.err).endsWith("says why above; write pull_policy: missing to take own/web from its registry\n");
+    assertThat(line.err).endsWith("output above; write pull_policy: missing to take own/web from its registry\n");
     assertThat(line.control.changes).isEmpty();
   }
 }

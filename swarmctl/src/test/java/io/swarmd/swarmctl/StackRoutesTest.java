@@ -50,7 +50,7 @@ class StackRoutesTest {
   @CsvSource(delimiter = '|', textBlock = """
       x-route: {host: shop.test}   | write a route such as shop.example.com
       x-route: 80                  | write a route such as shop.example.com
-      x-route: shop.test;stop      | is no host name
+      x-route: shop.test;stop      | is not a host name
       x-route: shop.test strpi     | is none of strip
       """)
   void wrongRouteCreatesNothing(String attributes, String message) throws IOException {

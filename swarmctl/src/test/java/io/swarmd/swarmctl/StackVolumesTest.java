@@ -198,10 +198,10 @@ class StackVolumesTest {
   void dataIsNotLeftBehindUnnoticed() throws IOException {
     runs("db: {image: db, volumes: ['/old/rows:/data']}");
     home("shop:/old/rows", "w1");
-    refused("db: {image: db, volumes: ['./rows:/data']}", "has its data in folder /old/rows on w1");
+    refused("db: {image: db, volumes: ['./rows:/data']}", "has its data in directory /old/rows on w1");
 
     assertThat(deploy("db: {image: db, volumes: ['more:/data']}")).isZero();
-    assertThat(line.err).contains("the stack no longer mounts folder /old/rows on w1");
+    assertThat(line.err).contains("the stack no longer mounts directory /old/rows on w1");
   }
 
   @Test
@@ -276,7 +276,7 @@ class StackVolumesTest {
         + "shop_data +m1 +unused copy; its home is w1");
     assertThat(line.shows("volume", "ls", "-q")).isEmpty();
     assertThat(line.run("volume", "rm", "--force", "shop_data", "--node", "m1")).isNotZero();
-    assertThat(line.err).contains("This deletes volume shop_data with all its data on m1. Its home on w1 stays. Go on?",
+    assertThat(line.err).contains("This deletes volume shop_data with all its data on m1. Its home on w1 stays. Continue?",
         "nothing was removed");
   }
 

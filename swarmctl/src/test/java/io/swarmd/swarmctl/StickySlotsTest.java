@@ -97,7 +97,7 @@ class StickySlotsTest {
     task("", "", TaskState.PENDING, WAITS);
     assertThat(line.shows("service", "status", "db")).contains(WAITS);
     assertThat(line.run("service", "forget", "db.1")).isNotZero();
-    assertThat(line.err).contains("Its data stays on a. Go on?", "nothing was forgotten");
+    assertThat(line.err).contains("Its data stays on a. Continue?", "nothing was forgotten");
     assertThat(line.run("service", "forget", "-f", "db.2")).isNotZero();
     assertThat(line.run("service", "forget", "-f", "db")).isNotZero();
     assertThat(line.control.changes).isEmpty();

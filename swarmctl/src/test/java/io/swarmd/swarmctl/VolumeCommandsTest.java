@@ -75,7 +75,7 @@ class VolumeCommandsTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
-      "data | --driver is required: the CSI plugin that makes the volume",
+      "data | --driver is required: the CSI plugin that creates the volume",
       "data -d folders --type disk | invalid argument \"disk\" for \"--type\" flag: must be mount or block",
       "data -d folders --sharing some "
           + "| invalid argument \"some\" for \"--sharing\" flag: must be none, readonly, onewriter or all",
@@ -144,7 +144,7 @@ class VolumeCommandsTest {
     assertThat(line.shows("volume", "rm", "data")).isEqualTo("data-id\n");
     assertThat(line.err).isEmpty();
     assertThat(line.shows("volume", "rm", "--force", "data", "new")).isEqualTo("data-id\nnew-id\n");
-    assertThat(line.err).isEqualTo("The storage of volume data stays: delete vol-7 with the means of the driver folders\n");
+    assertThat(line.err).isEqualTo("The storage of volume data stays: delete vol-7 with the tools of the driver folders\n");
     assertThat(line.control.changes).first().isEqualTo(RemoveVolumeRequest.newBuilder().setVolumeId("data-id").build());
   }
 

@@ -114,6 +114,6 @@ class WaitingTasksTest {
     assertThat(line.err).isEmpty();
     explainer.refusal = Status.RESOURCE_EXHAUSTED.withDescription("ask again");
     assertThat(line.shows("service", "ps", "web")).doesNotContain("Waiting");
-    assertThat(line.err).isEqualTo("why tasks wait is not known: ask again\n");
+    assertThat(line.err).isEqualTo("cannot determine why tasks are pending: ask again\n");
   }
 }

@@ -168,6 +168,6 @@ class ClusterVolumesTest {
     assertThat(volume(data).getMessage()).isEqualTo("CSI plugin d: the test wants CreateVolume to fail");
     createService();
     await().atMost(PATIENCE).untilAsserted(() -> assertThat(control().listTasks(ListTasksRequest.getDefaultInstance())
-        .getTasks(0).getStatus().getErr()).contains("volume data is not made yet: CSI plugin d: the test wants"));
+        .getTasks(0).getStatus().getErr()).contains("volume data is not created yet: CSI plugin d: the test wants"));
   }
 }

@@ -51,8 +51,8 @@ class DockerNodeStartsAgainTest {
     Path inTheWay = Files.createFile(base.resolve("alpha.sock"));
     manager.start();
     awaitState(manager, State.ERROR);
-    assertThat(manager.output("info", "--format", "{{.Swarm.Error}}")).contains("the file exists and is no socket");
-    assertThat(manager.docker("node", "ls").refusal()).contains("the file exists and is no socket");
+    assertThat(manager.output("info", "--format", "{{.Swarm.Error}}")).contains("the file exists and is not a socket");
+    assertThat(manager.docker("node", "ls").refusal()).contains("the file exists and is not a socket");
 
     Files.delete(inTheWay);
     awaitState(manager, State.ACTIVE);

@@ -114,10 +114,10 @@ class DockerScheduleTest {
       assertThat(deploy(node, base, ", replicas: 3")).isEqualTo("3 ");
       assertThat(scale(node, 6)).isEqualTo("6 ");
       assertThat(deploy(node, base, ", replicas: 3"))
-          .isEqualTo("6 service s_web keeps its 6 tasks: it is scaled by load, and the file has replicas: 3 as before");
+          .isEqualTo("6 service s_web keeps its 6 tasks: it is autoscaled, and the file has replicas: 3 as before");
       assertThat(scale(node, 3)).isEqualTo("3 ");
       assertThat(deploy(node, base, ", replicas: 4")).isEqualTo("4 ");
-      assertThat(scale(node, 50)).isEqualTo("8 service s_web gets 8 tasks, not 50: it is scaled by load from 2 to 8");
+      assertThat(scale(node, 50)).isEqualTo("8 service s_web gets 8 tasks, not 50: it is autoscaled from 2 to 8");
       assertThat(deploy(node, base, "")).isEqualTo("8 ");
     }
   }

@@ -195,11 +195,11 @@ class ExternalAuthorityTest {
     String[] flags = {"--restore", file.toString(), "--restore-key", swarm.backup("m1", file).getRestoreKey()};
     swarm.stop("m1");
     assertThatThrownBy(() -> swarm.start("r1", flags)).isInstanceOf(InvalidOption.class)
-        .hasMessageContaining("signed by an external authority, whose key is not in the backup " + file)
+        .hasMessageContaining("signed by an external CA, whose key is not in the backup " + file)
         .hasMessageContaining("the organization " + clusterId);
     certify("r1", ObjectId.next(new SecureRandom()), "anothercluster");
     assertThatThrownBy(() -> swarm.start("r1", flags)).isInstanceOf(InvalidOption.class)
-        .hasMessageContaining("of anothercluster: put a manager's certificate");
+        .hasMessageContaining("of anothercluster: put a manager certificate");
     String restored = ObjectId.next(new SecureRandom());
     certify("r1", restored, clusterId);
 

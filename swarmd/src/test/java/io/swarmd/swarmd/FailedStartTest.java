@@ -53,7 +53,7 @@ class FailedStartTest {
   @Test
   void theManagerCannotServeItsSocket() throws IOException {
     Files.createFile(base.resolve("m1.sock"));
-    refused("the file exists and is no socket");
+    refused("the file exists and is not a socket");
     Files.delete(base.resolve("m1.sock"));
     startsNow();
   }

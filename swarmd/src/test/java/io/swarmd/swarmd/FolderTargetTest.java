@@ -55,7 +55,7 @@ class FolderTargetTest {
       Path file = Files.writeString(base.resolve("file"), "");
 
       assertThatThrownBy(() -> add(swarm, "node:w2:" + folder)).hasMessageContaining("node w2 not found");
-      assertThatThrownBy(() -> add(swarm, "node:w1:backups")).hasMessageContaining("repository: write node:NODE:/FOLDER");
+      assertThatThrownBy(() -> add(swarm, "node:w1:backups")).hasMessageContaining("repository: write node:NODE:/DIRECTORY");
       assertThatThrownBy(() -> add(swarm, "node:w1:" + base)).hasMessageContaining("node w1: " + base + ": it has other files");
       assertThatThrownBy(() -> add(swarm, "node:w1:" + file)).hasMessageContaining("node w1: " + file + ": Not a directory");
       add(swarm, "node:w1:" + folder);

@@ -163,7 +163,7 @@ class LeaveTest {
     assertThatThrownBy(() -> leave("m2")).isInstanceOf(IdentityException.class)
         .hasMessageContaining("participating as a manager");
     leave("m2", "--force");
-    assertThat(warned()).startsWith("Warning: the other managers have not let go of this one")
+    assertThat(warned()).startsWith("Warning: the other managers have not removed this one")
         .contains("swarmctl node demote " + id).hasLineCount(1);
     awaitEmpty("m2");
   }

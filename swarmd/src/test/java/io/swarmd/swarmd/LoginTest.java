@@ -284,10 +284,10 @@ class LoginTest {
     open.next();
     apply(policy.toBuilder().clearOidc().clearTeams().addAdmins("*").build());
     assertThatThrownBy(open::next).isInstanceOf(StatusRuntimeException.class);
-    assertThat(docker("service ls").refusal()).contains("your login no longer counts");
+    assertThat(docker("service ls").refusal()).contains("your login is no longer valid");
     removePolicy();
-    assertThat(docker("swarm join-token manager").refusal()).contains("your login no longer counts");
-    assertThat(swarmctl("--context work node ls").refusal()).contains("your login no longer counts");
+    assertThat(docker("swarm join-token manager").refusal()).contains("your login is no longer valid");
+    assertThat(swarmctl("--context work node ls").refusal()).contains("your login is no longer valid");
     apply(policy);
     // The Engine API learns of a first policy by its watch.
     await().untilAsserted(() -> assertThat(docker("service ls").refusal()).contains("from before its login provider changed"));
@@ -346,7 +346,7 @@ class LoginTest {
     login().orFail();
     String answer = ApiEndpoint.ofDocker("tcp://" + address, environment())
         .get(HttpHead.simpleGet("/distribution/app:1/json"), Waits.PATIENCE);
-    assertThat(answer).as("the answer to a member, who is known by TLS only").contains("asks no registry about app:1");
+    assertThat(answer).as("the answer to a member, who is known by TLS only").contains("cannot query a registry for app:1");
     assertThat(docker("login -u ci -p hush registry.example").refusal()).doesNotContain("may not call");
     assertThat(docker("ps").refusal()).contains("'docker service ps' lists tasks");
     assertThat(swarmctl("--context work cluster join-token worker").refusal()).contains("that is for admins");

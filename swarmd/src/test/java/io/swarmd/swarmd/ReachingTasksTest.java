@@ -284,7 +284,7 @@ class ReachingTasksTest {
       assertThat(talk.hearAll().output()).isEqualTo("answer");
       server.close();
       assertThatThrownBy(() -> new Talk("m2", taskOn("m3"), OpenConnection.newBuilder().setPort(server.getLocalPort())))
-          .hasMessageContaining("port " + server.getLocalPort() + " of the task takes no connection");
+          .hasMessageContaining("port " + server.getLocalPort() + " of the task accepts no connection");
     }
   }
 

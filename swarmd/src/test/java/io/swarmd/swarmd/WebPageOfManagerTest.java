@@ -189,10 +189,10 @@ class WebPageOfManagerTest {
       assertThat(get(viewer, "/api/admitted").statusCode()).as("status on %s", page).isEqualTo(200);
       assertThat(get(ruler, "/api/admitted").statusCode()).isEqualTo(200);
       assertThat(drain(viewer).body()).contains("your certificate is for viewing only");
-      assertThat(drain(ruler).body()).contains("this machine is no manager now");
+      assertThat(drain(ruler).body()).contains("this node is not a manager");
     }
     Options same = options("--web-tlscacert", rulersFile, "--tlsverify", "--tlscacert", rulersFile);
-    assertThatThrownBy(() -> WebUiLauncher.of(same)).hasMessageContaining("sign those for viewing by another one");
+    assertThatThrownBy(() -> WebUiLauncher.of(same)).hasMessageContaining("sign viewer certificates with another CA");
   }
 
   private HttpResponse<String> post(HttpClient browser, String path, String json) throws IOException, InterruptedException {
@@ -316,7 +316,7 @@ class WebPageOfManagerTest {
     String finish = "/api/login/finish";
     assertThat(get(alice, "/api/live").statusCode()).isEqualTo(401);
     String ofAlice = visitProvider(alice);
-    assertThat(post(bob, finish, ofAlice).body()).contains("this browser has not begun that login");
+    assertThat(post(bob, finish, ofAlice).body()).contains("this login was not started in this browser");
     assertThat(post(alice, finish, ofAlice).headers().firstValue("Set-Cookie").orElseThrow())
         .contains("HttpOnly", "SameSite=Strict", "Secure");
     assertThat(post(alice, finish, ofAlice).body()).contains("invalid_grant");

@@ -19,7 +19,7 @@ public record Blob(String mediaType, String digest, long size) {
   /** @throws IllegalArgumentException if the digest or the size is invalid */
   public Blob {
     if (!isDigest(digest) || size < 0) {
-      throw new IllegalArgumentException("no blob of an image: " + digest + " of " + size + " bytes");
+      throw new IllegalArgumentException("invalid image blob: " + digest + " of " + size + " bytes");
     }
   }
 

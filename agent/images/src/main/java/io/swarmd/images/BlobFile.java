@@ -239,13 +239,13 @@ final class BlobFile {
         used = clock.instant();
         while (true) {
           if (attempt != ofAttempt) {
-            throw new IOException("blob " + blob.digest() + " came wrong and begins anew");
+            throw new IOException("blob " + blob.digest() + " was corrupt and is being fetched again");
           }
           if (position < released || complete) {
             return released - position;
           }
           if (!coming) {
-            throw new IOException(failure.map(Throwable::getMessage).orElse("blob " + blob.digest() + " does not come"),
+            throw new IOException(failure.map(Throwable::getMessage).orElse("blob " + blob.digest() + " is not being fetched"),
                 failure.orElse(null));
           }
           try {

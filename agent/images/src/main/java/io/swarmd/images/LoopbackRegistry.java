@@ -101,7 +101,7 @@ public final class LoopbackRegistry implements AutoCloseable {
       } catch (ClosedChannelException closed) {
         return;
       } catch (IOException failure) {
-        log.warn("an Engine's call for an image did not get through: {}", failure.getMessage());
+        log.warn("cannot accept a registry connection from the Engine: {}", failure.getMessage());
         LockSupport.parkNanos(PAUSE.toNanos());
       }
     }
@@ -115,7 +115,7 @@ public final class LoopbackRegistry implements AutoCloseable {
       }
     } catch (IOException | RuntimeException failure) {
       // The Engine asks again for the rest.
-      log.debug("a connection for an image is ended: {}", failure.getMessage());
+      log.debug("closing a registry connection: {}", failure.getMessage());
     } finally {
       end(channel);
     }
@@ -126,7 +126,7 @@ public final class LoopbackRegistry implements AutoCloseable {
     try {
       connection.close();
     } catch (IOException gone) {
-      log.debug("a connection for an image had ended", gone);
+      log.debug("a registry connection was already closed", gone);
     }
   }
 
@@ -180,7 +180,7 @@ public final class LoopbackRegistry implements AutoCloseable {
     try {
       listener.close();
     } catch (IOException failure) {
-      log.debug("the registry had ended", failure);
+      log.debug("the registry was already closed", failure);
     }
     connections.forEach(this::end);
   }

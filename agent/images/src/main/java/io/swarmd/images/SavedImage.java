@@ -53,7 +53,7 @@ public final class SavedImage {
           : ofBlobs(tar, id, compressed(tar, text, image.path("Layers")));
     } catch (JacksonException | IllegalArgumentException unreadable) {
       throw new IOException(
-          "the Engine saved image " + id + " in a form that is not known: " + unreadable.getMessage(), unreadable);
+          "the Engine saved image " + id + " in an unknown format: " + unreadable.getMessage(), unreadable);
     }
   }
 

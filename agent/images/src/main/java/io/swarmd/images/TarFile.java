@@ -110,7 +110,7 @@ record TarFile(Path path, Map<String, Entry> entries) {
     byte[] buffer = new byte[BUFFER];
     for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
       if (entry.isSparse() || files.size() + links.size() >= MAX_FILES) {
-        throw new IOException("a saved image has a file with holes, or more than " + MAX_FILES + " files");
+        throw new IOException("a saved image has a sparse file, or more than " + MAX_FILES + " files");
       }
       if (entry.isSymbolicLink()) {
         links.put(entry.getName(), Path.of(entry.getName()).resolveSibling(entry.getLinkName()).normalize().toString());

@@ -40,7 +40,7 @@ final class LoopCalls {
       } catch (TimeoutException late) {
         if (!isOpen.getAsBoolean()) {
           done.cancel(false);
-          throw new IllegalStateException("the networks of this node did not answer within " + SECONDS + " s");
+          throw new IllegalStateException("the networks of this node did not respond within " + SECONDS + " s");
         }
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();

@@ -90,7 +90,7 @@ final class NamespacePool {
       kernel.name(spare.namespace(), name);
       return Optional.of(spare.namespace());
     } catch (RuntimeException outdated) {
-      log.debug("the network of task {} is made anew: {}", task.getId(), outdated.getMessage());
+      log.debug("recreating the network of task {}: {}", task.getId(), outdated.getMessage());
       drop(spare);
       return Optional.empty();
     }
@@ -143,7 +143,7 @@ final class NamespacePool {
       ready.put(kind, spare);
       loop.execute(() -> virtualIps.bring(id));
     } catch (RuntimeException refused) {
-      log.debug("no network is made ahead for tasks like {}: {}", like.getId(), refused.getMessage());
+      log.debug("cannot pre-create a network for tasks like {}: {}", like.getId(), refused.getMessage());
       drop(spare);
     }
   }
@@ -163,7 +163,7 @@ final class NamespacePool {
    */
   private void drop(PooledNamespace spare) {
     virtualIps.remove(spare.id());
-    BestEffort.of("remove a network made ahead", () -> {
+    BestEffort.of("remove a pre-created network", () -> {
       helpers.names().abandon(spare.namespace());
       spare.namespace().change(IntStream.range(0, spare.places()).mapToObj(OpenTasks::link)
           .map(link -> new Link(link, 0, Optional.empty(), Optional.empty())).toList(), List.of());

@@ -177,7 +177,7 @@ final class NetworkReconciler {
       tasks.update(state);
       attempt("let Docker Engines reach published ports", () -> ingress.updateEngines(state));
       if (adoption.isOver()) {
-        attempt("bring published ports up to date", () -> helpers.ports().apply(state, node, localTasks()));
+        attempt("update published ports", () -> helpers.ports().apply(state, node, localTasks()));
         published.complete(null);
       }
     }
@@ -219,14 +219,14 @@ final class NetworkReconciler {
 
   private static void warn(int mended) {
     if (mended > 0) {
-      log.warn("{} entries of this node's networks were not as written and have been mended", mended);
+      log.warn("{} entries of this node's networks had drifted and were repaired", mended);
     }
   }
 
   private void compare() {
     loop.schedule(COMPARE_INTERVAL, this::compare);
     repair();
-    BestEffort.of("remove interfaces that nobody took", () -> unclaimedLinks.sweep(overlays.ports()));
+    BestEffort.of("remove unclaimed interfaces", () -> unclaimedLinks.sweep(overlays.ports()));
   }
 
   private void repair() {
@@ -246,7 +246,7 @@ final class NetworkReconciler {
   /** Repairs what lies in the node's own namespace, where other programs work too. */
   private void repairNode(Runnable beforePorts) {
     List<String> restored = new ArrayList<>();
-    attempt("compare the way out of tasks", () -> restored.addAll(helpers.outside().repair(connected())));
+    attempt("check the outbound links of tasks", () -> restored.addAll(helpers.outside().repair(connected())));
     beforePorts.run();
     boolean begun = BestEffort.of("compare published ports", () -> helpers.ports().repair()
         .thenAccept(ports -> report(Stream.concat(restored.stream(), ports.stream()).toList())));
@@ -412,7 +412,7 @@ final class NetworkReconciler {
 
     private void giveUp() {
       if (!missing.isEmpty()) {
-        log.warn("published ports of this node lead no more to tasks that were not found again in time: {}", missing);
+        log.warn("published ports of this node no longer forward to tasks that were not recovered in time: {}", missing);
         missing.clear();
         settle();
       }

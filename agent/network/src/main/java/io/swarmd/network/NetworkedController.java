@@ -107,7 +107,7 @@ final class NetworkedController extends ForwardingController {
   }
 
   private CompletableFuture<Void> release() {
-    return CompletableFuture.runAsync(() -> BestEffort.of("give back the network of task " + taskId, () -> {
+    return CompletableFuture.runAsync(() -> BestEffort.of("release the network of task " + taskId, () -> {
       if (!released) {
         networks.release(taskId);
         released = true;

@@ -22,7 +22,7 @@ import java.util.concurrent.Executors;
  */
 public final class NetworkedExecutor implements TaskExecutor, NetworkListener {
 
-  private static final String NO_STATE = "its managers do not say who else is in a network, as those of Docker Engines";
+  private static final String NO_STATE = "its managers send no network state, like those of Docker Engines";
 
   private final TaskExecutor executor;
   private final TaskNetworks networks;

@@ -98,7 +98,7 @@ public final class NodeNetworks implements TaskNetworks {
     this.underlay = new UnderlayWatch(address, own, () -> changed.run());
     underlay.refresh();
     this.claim = own.claim(CLAIM).orElseThrow(() ->
-        new IllegalStateException("another swarmd carries networks on this machine"));
+        new IllegalStateException("another swarmd manages networks on this machine"));
     FormerNode.remove(kernel, names);
     FormerNetwork.remove(kernel, names);
     Families families = Families.ofThisMachine();
@@ -312,7 +312,7 @@ public final class NodeNetworks implements TaskNetworks {
       BestEffort.of("unpublish all ports", helpers.ports()::erase);
       BestEffort.of("remove the tunnel", tunnel::erase);
       BestEffort.of("remove all networks", () -> names.deleteAll(kernel));
-      BestEffort.of("remove the way out", helpers.outside()::erase);
+      BestEffort.of("remove outbound links", helpers.outside()::erase);
       return null;
     });
   }
@@ -335,8 +335,8 @@ public final class NodeNetworks implements TaskNetworks {
       watch.close();
       LoopCalls.on(loop, () -> {
         reconciler.reset();
-        BestEffort.of("end names", helpers.names()::close);
-        BestEffort.of("let go of ports", helpers.ports()::close);
+        BestEffort.of("stop the DNS service", helpers.names()::close);
+        BestEffort.of("release ports", helpers.ports()::close);
         tasks.close();
         ingress.close();
         overlays.close();
@@ -377,7 +377,7 @@ public final class NodeNetworks implements TaskNetworks {
       try (NetworkNamespace left = kernel.open(FOLDER.resolve(name))) {
         return left.leadsTo(kernel.own());
       } catch (KernelRefusal gone) {
-        log.debug("where {} leads to is not known: {}", name, gone.getMessage());
+        log.debug("cannot determine what {} is connected to: {}", name, gone.getMessage());
         return false;
       }
     }
@@ -399,7 +399,7 @@ public final class NodeNetworks implements TaskNetworks {
       kernel.names(names.tunnelPrefix()).stream().filter(name -> !name.equals(tunnel))
           .forEach(name -> KernelNames.delete(kernel, name));
       kernel.names(names.overlayPrefix()).stream().filter(name -> isElsewhere(kernel, name, tunnel)).forEach(name -> {
-        log.info("this machine has another network than before: {} is made anew", name);
+        log.info("the host network namespace has changed: recreating {}", name);
         KernelNames.delete(kernel, name);
       });
     }
@@ -409,7 +409,7 @@ public final class NodeNetworks implements TaskNetworks {
         return overlay.links().stream().map(Link::name).anyMatch(LocalOverlay::isVxlan) && !overlay.leadsTo(kernel.own())
             && !leadsTo(overlay, kernel, tunnel);
       } catch (KernelRefusal unknown) {
-        log.debug("where {} leads to is not known: {}", name, unknown.getMessage());
+        log.debug("cannot determine what {} is connected to: {}", name, unknown.getMessage());
         return false;
       }
     }

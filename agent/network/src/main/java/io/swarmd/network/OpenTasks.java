@@ -190,7 +190,7 @@ final class OpenTasks {
     try {
       return helpers.outside().complete(namespace, task, known);
     } catch (RuntimeException refusal) {
-      log.warn("published ports do not lead to task {} by IPv6: {}", TaskName.of(task), refusal.getMessage());
+      log.warn("published ports do not reach task {} over IPv6: {}", TaskName.of(task), refusal.getMessage());
       return known;
     }
   }
@@ -216,7 +216,7 @@ final class OpenTasks {
 
   /** Repairs the name service of all tasks. */
   void repair() {
-    open.values().forEach(task -> BestEffort.of("compare the names of task " + task.task().getId(),
+    open.values().forEach(task -> BestEffort.of("check the DNS of task " + task.task().getId(),
         () -> helpers.names().attach(task.namespace(), task.task())));
   }
 
@@ -229,7 +229,7 @@ final class OpenTasks {
     end(taskId);
     disconnected.ifPresent(namespace -> ContainerRules.remove(kernel, namespace));
     BestEffort.of("close the ports of task " + taskId, () -> helpers.ports().close(taskId));
-    BestEffort.of("take the way out from task " + taskId, () -> helpers.outside().detach(taskId));
+    BestEffort.of("remove the outbound link of task " + taskId, () -> helpers.outside().detach(taskId));
     KernelNames.delete(kernel, names.task(taskId));
   }
 
@@ -243,7 +243,7 @@ final class OpenTasks {
     OpenTask ended = open.remove(taskId);
     if (ended != null) {
       virtualIps.remove(taskId);
-      BestEffort.of("end the names of task " + taskId, () -> helpers.names().detach(taskId));
+      BestEffort.of("stop the DNS of task " + taskId, () -> helpers.names().detach(taskId));
       ended.namespace().close();
     }
   }

@@ -144,7 +144,7 @@ final class Overlays {
   int repair() {
     BestEffort.of("find this node's address", paths.underlay()::refresh);
     int mended = byId.values().stream().mapToInt(overlay ->
-        BestEffort.count("mend network " + overlay.settings().name(), () -> {
+        BestEffort.count("repair network " + overlay.settings().name(), () -> {
           overlay.settle(overlay.settings(), paths.uplinks(overlay.settings()));
           return overlay.repair();
         })).sum();
@@ -154,14 +154,14 @@ final class Overlays {
   }
 
   void removeUnused() {
-    BestEffort.of("give up networks that nobody here is in", () -> removeUnused(overlay -> true));
+    BestEffort.of("remove unused networks", () -> removeUnused(overlay -> true));
   }
 
   /** Deletes unused networks that an earlier daemon left. */
   void sweep() {
     Set<String> known = byId.keySet().stream().map(names::overlay).collect(Collectors.toSet());
     kernel.names(names.overlayPrefix()).stream().filter(name -> !known.contains(name))
-        .forEach(name -> BestEffort.of("look into the namespace " + name, () -> removeLeftover(name)));
+        .forEach(name -> BestEffort.of("inspect the namespace " + name, () -> removeLeftover(name)));
   }
 
   private void removeUnused(Predicate<LocalOverlay> which) {

@@ -83,7 +83,7 @@ final class UnderlayWatch {
       Optional<Underlay> before = last;
       last = found;
       before.ifPresent(old -> {
-        log.info("traffic of tasks comes to {} and no more to {}", wanted, old.address());
+        log.info("task traffic now arrives at {} instead of {}", wanted, old.address());
         changed.run();
       });
     }

@@ -103,7 +103,7 @@ class NetworkedControllerTest {
     CompletableFuture<Void> start = controller.start();
     start.cancel(false);
 
-    started.completeExceptionally(new IllegalStateException("the task is being ended"));
+    started.completeExceptionally(new IllegalStateException("the task is being stopped"));
 
     assertThat(calls).isEmpty();
   }

@@ -50,9 +50,9 @@ class NetworkedExecutorTest {
 
     executor.networksUnsupported();
 
-    assertThat(missing()).startsWith("its managers do not say who else is in a network");
+    assertThat(missing()).startsWith("its managers send no network state");
     assertThatThrownBy(() -> executor.controller(on("overlay"), null))
-        .hasMessageStartingWith("this node carries no networks: its managers do not say who");
+        .hasMessageStartingWith("this node carries no networks: its managers send no network state");
     executor.controller(on("bridge"), null);
 
     executor.setNetworks(NetworksMessage.newBuilder().setComplete(true).setVersion(1).build());

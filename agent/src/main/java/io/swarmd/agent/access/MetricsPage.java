@@ -49,7 +49,7 @@ public final class MetricsPage {
       }
     });
     return counts.completeOnTimeout(
-        problem(asked, "no whole answer within " + limit.toSeconds() + " s"), limit.toMillis(), TimeUnit.MILLISECONDS);
+        problem(asked, "no complete response within " + limit.toSeconds() + " s"), limit.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private static CountedRequests problem(ErrorCounters asked, String why) {

@@ -35,7 +35,7 @@ public interface TaskAccess {
 
   /** The version of the Docker API that the task's Engine supports, such as 1.41. */
   default String engineApi() {
-    throw new IllegalStateException("the task is a process and no container: use \"swarmctl task exec\"");
+    throw new IllegalStateException("the task is a process, not a container: use \"swarmctl task exec\"");
   }
 
   /**

@@ -69,7 +69,7 @@ public final class TargetFolder {
         case DELETE -> target.delete(call.getPath());
         case LIST -> target.list(call);
         case CREATE -> target.create();
-        case UNRECOGNIZED -> throw new IOException("this node does not know the call: upgrade its swarmd");
+        case UNRECOGNIZED -> throw new IOException("this node does not support the call: upgrade its swarmd");
       };
     } catch (UncheckedIOException failure) {
       return target.error(failure.getCause());
@@ -106,7 +106,7 @@ public final class TargetFolder {
     for (Path above = folder.getParent(); above != null; above = above.getParent()) {
       // Moving or deleting that repository would also move or delete this one.
       if (Files.isRegularFile(above.resolve(CONFIG)) && Files.isDirectory(above.resolve("keys"))) {
-        throw new IOException("it is inside the repository " + above + ": choose a folder beside that");
+        throw new IOException("it is inside the repository " + above + ": choose a directory outside it");
       }
     }
     Files.createDirectories(folder, PRIVATE_FOLDER);
@@ -114,7 +114,7 @@ public final class TargetFolder {
       // An earlier try may have left the folders, and a new disk has lost+found.
       if (entries.map(entry -> entry.getFileName().toString())
           .anyMatch(name -> !KINDS.contains(name) && !name.equals(UPLOADS) && !name.equals("lost+found"))) {
-        throw new IOException("it has other files, and no repository: choose an empty or a new folder");
+        throw new IOException("it has other files, and no repository: choose an empty or a new directory");
       }
     }
     for (String kind : KINDS) {
@@ -213,7 +213,7 @@ public final class TargetFolder {
 
   private FolderAnswer list(FolderCall call) throws IOException {
     if (!KINDS.contains(call.getPath())) {
-      throw new IOException("a repository has no such folder");
+      throw new IOException("a repository has no such directory");
     }
     FolderAnswer.Builder answer = FolderAnswer.newBuilder();
     Path kind = folder.resolve(call.getPath());

@@ -46,7 +46,7 @@ final class ManagerCall implements ClientResponseObserver<FromTask, ToTask> {
       throw new InterruptedIOException();
     }
     if (over || completed) {
-      throw new IOException("nobody listens any more");
+      throw new IOException("the call is closed");
     }
     call.onNext(message);
   }

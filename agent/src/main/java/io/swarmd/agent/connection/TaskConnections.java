@@ -94,7 +94,7 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
     String share = request.getShare();
     if (!shares.take(share)) {
       throw share.isEmpty() ? new IllegalStateException(
-          "the node has " + Shares.OF_ADMINS + " connections to its tasks open, the most it takes: try again later")
+          "the node has " + Shares.OF_ADMINS + " connections to its tasks open, the maximum: try again later")
           : new IllegalStateException("the share of " + share + " in this node's connections is used up: close some");
     }
     try {
@@ -273,7 +273,7 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
           manager.send(FromTask.newBuilder().setExitCode(exitCode.getAsInt()).build());
         }
       } catch (IOException | RuntimeException broken) {
-        log.debug("a connection to a task broke off: {}", broken.getMessage());
+        log.debug("a connection to a task was interrupted: {}", broken.getMessage());
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
       }
@@ -298,7 +298,7 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
         manager.send(FromTask.newBuilder()
             .setExitCode(refusal instanceof CommandNotFound ? NOT_FOUND : NOT_EXECUTED).build());
       } catch (IOException gone) {
-        log.debug("the manager left before the command was refused", gone);
+        log.debug("the manager disconnected before the command was rejected", gone);
       }
     }
 
@@ -306,7 +306,7 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
       try {
         manager.send(FromTask.newBuilder().setRefusal(why == null ? "the node failed to open it" : why).build());
       } catch (IOException gone) {
-        log.debug("the manager left before the connection was refused", gone);
+        log.debug("the manager disconnected before the connection was rejected", gone);
       }
     }
   }

@@ -36,7 +36,7 @@ public final class RocksLibrary {
       }
     } catch (IOException | UnsatisfiedLinkError failure) {
       throw new DatabaseFailure("the database's native library cannot be loaded from " + temporary + ": "
-          + failure.getMessage() + "; SWARMD_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY names another place", failure);
+          + failure.getMessage() + "; set SWARMD_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY to use another directory", failure);
     }
   }
 

@@ -69,7 +69,7 @@ public final class RocksTaskDatabase implements TaskDatabase {
     } catch (IOException | RocksDBException failure) {
       options.close();
       throw new DatabaseFailure("task database " + directory + " cannot be used: " + failure.getMessage().strip()
-          + "; if it is damaged, remove it: the managers then place its tasks anew", failure);
+          + "; if it is damaged, remove it: the managers then reschedule its tasks", failure);
     }
   }
 

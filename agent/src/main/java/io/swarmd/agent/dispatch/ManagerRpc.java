@@ -143,7 +143,7 @@ public final class ManagerRpc {
         available = failure.getStatus().getCode() != Status.Code.UNAVAILABLE;
         throw new IOException(reason(failure.getStatus()), failure);
       } catch (TimeoutException silence) {
-        throw new IOException("nothing came for " + SILENCE_MINUTES + " minutes", silence);
+        throw new IOException("no data received for " + SILENCE_MINUTES + " minutes", silence);
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
         throw new InterruptedIOException();

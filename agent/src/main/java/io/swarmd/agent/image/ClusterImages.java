@@ -20,7 +20,7 @@ public interface ClusterImages {
 
     @Override
     public InputStream read(ReadImageRequest request) throws IOException {
-      throw new IOException("the managers hand on no images");
+      throw new IOException("the managers do not relay images");
     }
   };
 

@@ -29,7 +29,7 @@ public record ManagersImages(ManagerRpc managers) implements ClusterImages {
       return switch (failure.getStatus().getCode()) {
         case UNIMPLEMENTED -> Optional.empty();
         case NOT_FOUND -> throw new IllegalStateException(reason, failure);
-        default -> throw new TemporaryFailure("no manager can say where the image is: " + reason, failure);
+        default -> throw new TemporaryFailure("no manager can locate the image: " + reason, failure);
       };
     }
   }

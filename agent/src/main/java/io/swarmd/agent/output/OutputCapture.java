@@ -161,7 +161,7 @@ public final class OutputCapture implements AutoCloseable {
       try {
         journal.close();
       } catch (IOException failure) {
-        log.debug("a journal does not close: {}", failure.toString());
+        log.debug("cannot close a journal: {}", failure.toString());
       }
     }
   }

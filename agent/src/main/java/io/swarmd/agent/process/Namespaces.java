@@ -40,9 +40,9 @@ record Namespaces(boolean available) {
       }
       process.destroyForcibly();
     } catch (IOException | InterruptedException impossible) {
-      log.debug("namespaces cannot be tried", impossible);
+      log.debug("cannot test namespace support", impossible);
     }
-    log.warn("tasks share process numbers and mounts with this machine: its kernel refuses namespaces");
+    log.warn("tasks share PIDs and mounts with this machine: its kernel does not allow namespaces");
     return NONE;
   }
 

@@ -76,7 +76,7 @@ record PrivateFiles(List<Wanted> wanted) {
     Path inside = Path.of(kind.mountPoint());
     Path place = inside.resolve(target.getName()).normalize();
     if (target.getName().isEmpty() || !place.startsWith(inside) || place.equals(inside)) {
-      throw new IllegalArgumentException("target \"" + target.getName() + "\" lies outside of " + inside
+      throw new IllegalArgumentException("target \"" + target.getName() + "\" is outside of " + inside
           + ": the process executor gives files only there; use a relative name, or nodes with a container engine");
     }
     number("uid", target.getUid());
@@ -86,7 +86,7 @@ record PrivateFiles(List<Wanted> wanted) {
 
   private static int number(String what, String text) {
     if (!text.matches("\\d{0,9}")) {
-      throw new IllegalArgumentException(what + " \"" + text + "\" of a file is no number");
+      throw new IllegalArgumentException(what + " \"" + text + "\" of a file is not a number");
     }
     return text.isEmpty() ? 0 : Integer.parseInt(text);
   }

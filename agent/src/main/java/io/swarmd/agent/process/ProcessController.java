@@ -111,7 +111,7 @@ final class ProcessController implements TaskController {
 
   private void begin() throws IOException, InterruptedException {
     if (ending) {
-      throw new IllegalStateException("the task is being ended");
+      throw new IllegalStateException("the task is being stopped");
     }
     if (!directory.isStarted()) {
       launch().write();

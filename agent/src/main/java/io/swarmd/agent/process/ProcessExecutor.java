@@ -190,7 +190,7 @@ public final class ProcessExecutor implements TaskExecutor {
       PrivateFiles.unstage(id);
       task.delete();
     } catch (IOException | InterruptedException | RuntimeException failure) {
-      log.error("the processes of forgotten task {} may still run: {}", task.path().getFileName(), failure.toString());
+      log.error("the processes of unknown task {} may still run: {}", task.path().getFileName(), failure.toString());
     }
   }
 

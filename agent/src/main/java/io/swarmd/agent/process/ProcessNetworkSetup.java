@@ -46,7 +46,7 @@ record ProcessNetworkSetup(Optional<ProcessNetwork> network) {
 
   private static Path written(Path file, List<String> lines, Path place) throws IOException {
     if (!Files.exists(place)) {
-      throw new IllegalStateException("tasks with networks need the file " + place + " on this node: make an empty one");
+      throw new IllegalStateException("tasks with networks need the file " + place + " on this node: create an empty one");
     }
     Files.createDirectories(
         file.getParent(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));

@@ -143,8 +143,8 @@ record ProcessSpec(
   private static final class Unsupported {
 
     private static final String OVERLAY_DRIVER = "overlay";
-    private static final String ROOT = "; secrets, configs, cluster volumes, host names and init processes are also had where "
-        + "swarmd runs as root and the kernel allows namespaces";
+    private static final String ROOT = "; secrets, configs, cluster volumes, host names and init processes are also available "
+        + "where swarmd runs as root and the kernel allows namespaces";
 
     private Unsupported() {}
 

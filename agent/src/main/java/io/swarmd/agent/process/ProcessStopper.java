@@ -78,7 +78,7 @@ final class ProcessStopper {
     }
     Optional<ProcessTable.Identity> process = task.process().filter(ProcessTable.Identity::isAlive);
     if (process.isPresent() && !endsAfter(process.get(), stopSignal, grace) && !kill(process.get())) {
-      throw new TemporaryFailure("process " + process.get().pid() + " does not end");
+      throw new TemporaryFailure("process " + process.get().pid() + " does not exit");
     }
     awaitExitCode();
     if (process.isPresent() && task.exitCode().isEmpty()) {

@@ -98,6 +98,6 @@ public record NetworkNamespace(Path file) {
         refusal = refusal.getMessage() == null ? refused : refusal;
       }
     }
-    throw new ConnectException("port " + port + " of the task takes no connection: " + refusal.getMessage());
+    throw new ConnectException("port " + port + " of the task accepts no connection: " + refusal.getMessage());
   }
 }

@@ -102,7 +102,7 @@ public final class PseudoTerminal implements AutoCloseable {
     whileOpen(() -> {
       try (Arena arena = Arena.ofConfined()) {
         MemorySegment size = arena.allocateFrom(ValueLayout.JAVA_SHORT, (short) rows, (short) columns, (short) 0, (short) 0);
-        return call("size a terminal", IOCTL, keyboard, SET_SIZE, size.address());
+        return call("resize a terminal", IOCTL, keyboard, SET_SIZE, size.address());
       }
     });
   }

@@ -70,13 +70,13 @@ final class OneOffController extends ForwardingController {
 
   @Override
   public CompletableFuture<Void> shutdown() {
-    giveUp("the task is being ended");
+    giveUp("the task is being stopped");
     return controller.shutdown();
   }
 
   @Override
   public CompletableFuture<Void> remove() {
-    giveUp("the task is being ended");
+    giveUp("the task is being stopped");
     return controller.remove();
   }
 

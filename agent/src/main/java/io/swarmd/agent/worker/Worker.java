@@ -212,7 +212,7 @@ public final class Worker {
   private void refuse(Task task, TaskStatus status, RuntimeException refusal) {
     TaskStatus refused =
         StatusRules.stamped(status, StatusRules.unresolved(status, refusal), context.clock().get());
-    log.info("task {} is refused: {}", TaskName.of(task), refused.getErr());
+    log.info("task {} is rejected: {}", TaskName.of(task), refused.getErr());
     unresolved.put(task.getId(), refused);
     changed(task.getId(), refused);
   }

@@ -87,9 +87,9 @@ class MetricsPageTest {
   @Test
   void saysWhyItCannot() throws IOException {
     assertThat(problem("HTTP/1.1 404 Not Found\r\n\r\n")).isEqualTo("9100/metrics: HTTP status 404");
-    assertThat(problem("-ERR unknown command\r\n")).contains("the answer is not HTTP");
+    assertThat(problem("-ERR unknown command\r\n")).contains("the response is not HTTP");
     assertThat(problem(OK + "\r\n<html>")).endsWith("the page has no requests");
-    assertThat(problem(OK + "Content-Length: 999\r\n\r\n" + PAGE)).endsWith("the answer broke off");
+    assertThat(problem(OK + "Content-Length: 999\r\n\r\n" + PAGE)).endsWith("the response was truncated");
     assertThat(problem(OK + "\r\n" + "#".repeat(17 << 20))).endsWith("larger than 16 MiB");
   }
 
@@ -101,6 +101,6 @@ class MetricsPageTest {
 
   @Test
   void givesUpOnATaskThatDoesNotAnswer() throws IOException {
-    assertThat(read("", false, Duration.ofMillis(100)).getProblem()).contains("no whole answer");
+    assertThat(read("", false, Duration.ofMillis(100)).getProblem()).contains("no complete response");
   }
 }

@@ -134,7 +134,7 @@ class TargetFolderTest {
     Path inner = folder.resolve("more/inner");
 
     assertThat(ask(call(Action.CREATE, "").setFolder(inner.toString())).getError())
-        .isEqualTo(inner + ": it is inside the repository " + folder + ": choose a folder beside that");
+        .isEqualTo(inner + ": it is inside the repository " + folder + ": choose a directory outside it");
     assertThat(inner.getParent()).doesNotExist();
   }
 }

@@ -44,7 +44,7 @@ class ManagerConnectionsTest {
 
   @Test
   void withoutAnyManagerItSaysSo() {
-    assertThatThrownBy(() -> connections().connect(HERE)).hasMessageStartingWith("no manager is known here");
+    assertThatThrownBy(() -> connections().connect(HERE)).hasMessageStartingWith("no known manager to contact");
   }
 
   @Test

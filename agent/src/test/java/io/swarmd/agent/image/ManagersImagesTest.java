@@ -178,7 +178,7 @@ class ManagersImagesTest {
     assertThat(images.find(of("t1"))).contains(found());
     assertThat(images.find(of("older"))).isEmpty();
     assertThatThrownBy(() -> images.find(of("t2"))).isInstanceOf(TemporaryFailure.class)
-        .hasMessage("no manager can say where the image is: there is no leader");
+        .hasMessage("no manager can locate the image: there is no leader");
     assertThat(closed).containsExactly(true, true, false);
   }
 

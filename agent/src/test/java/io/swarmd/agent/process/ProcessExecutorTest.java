@@ -233,7 +233,7 @@ class ProcessExecutorTest {
   void shuttingDownTwiceOrWithoutAStartIsFine() {
     TaskController controller = executor.controller(shellTask("a", "sleep 60"), NoDependencies.INSTANCE);
     controller.shutdown().join();
-    assertThatThrownBy(() -> controller.start().join()).hasRootCauseMessage("the task is being ended");
+    assertThatThrownBy(() -> controller.start().join()).hasRootCauseMessage("the task is being stopped");
     assertThat(records("a").isStarted()).isFalse();
     controller.shutdown().join();
   }

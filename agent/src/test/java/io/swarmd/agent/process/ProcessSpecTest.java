@@ -116,9 +116,9 @@ class ProcessSpecTest {
         .addNetworks(network("host", "host"))
         .setEndpoint(Endpoint.newBuilder().addPorts(port(80, 8080)).addPorts(port(81, 81)).addPorts(port(82, 0)))
         .build();
-    assertThatThrownBy(() -> spec(task)).hasMessage("needs a container engine: a terminal, secrets, network ingress,"
-        + " port 80 published as 8080; place the service on nodes that have one; secrets, configs, cluster volumes, host names and init"
-        + " processes are also had where swarmd runs as root and the kernel allows namespaces");
+    assertThatThrownBy(() -> spec(task)).hasMessage("needs a container engine: a terminal, secrets, network ingress, port 80 "
+        + "published as 8080; place the service on nodes that have one; secrets, configs, cluster volumes, host names and init "
+        + "processes are also available where swarmd runs as root and the kernel allows namespaces");
   }
 
   @Test
@@ -153,7 +153,7 @@ class ProcessSpecTest {
       assertThat(PrivateFiles.of(container).wanted()).hasSize(1);
     } else {
       assertThatThrownBy(() -> PrivateFiles.of(container))
-          .hasMessageStartingWith("target \"" + target + "\" lies outside of /run/secrets");
+          .hasMessageStartingWith("target \"" + target + "\" is outside of /run/secrets");
     }
   }
 

@@ -108,7 +108,7 @@ public final class RotationLoop extends Reconciler<RotationLoop.NextRoot> {
     wanted.ifPresentOrElse(next -> {
       view.all(Table.NODE).forEach(this::note);
       log.info("the root is rotated: {} nodes need new certificates", unconverged.size());
-    }, () -> log.info("no root rotation is under way any more"));
+    }, () -> log.info("root rotation is no longer in progress"));
   }
 
   private void note(Node node) {

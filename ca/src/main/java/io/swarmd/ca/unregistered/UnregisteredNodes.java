@@ -144,7 +144,7 @@ public final class UnregisteredNodes extends Reconciler<UnregisteredNodes.Key> {
     Cluster barring = cluster;
     List<Unit.Write> writes = new ArrayList<>();
     for (Node node : gone) {
-      log.info("node {} asked for a certificate and never came: it is removed", node.getId());
+      log.info("node {} requested a certificate but never registered: removing it", node.getId());
       writes.add(new Unit.Delete<>(Table.NODE, node.getId(), Table.NODE.version(node)));
       if (!node.getCertificate().getCertificate().isEmpty()) {
         barring = Blacklist.add(barring, node, now);

@@ -130,7 +130,7 @@ class JoinTest {
     String worker = join(authority.cluster.getRootCa().getJoinTokens().getWorker()).nodeId();
 
     refused(comeBack(worker, Role.WORKER, 91), "longer ago than the managers' --late-renewal of 90 days allows");
-    refused(comeBack(worker, Role.MANAGER, 1), "a manager whose certificate has run out is not let in again");
+    refused(comeBack(worker, Role.MANAGER, 1), "a manager whose certificate has expired is not readmitted");
     authority.store.update(transaction -> {
       transaction.delete(Table.NODE, worker);
       return true;

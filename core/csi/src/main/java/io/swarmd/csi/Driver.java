@@ -147,7 +147,7 @@ public final class Driver implements AutoCloseable {
 
           @Override
           public void onCompleted() {
-            answer.completeExceptionally(Status.INTERNAL.withDescription("the driver gave no answer").asRuntimeException());
+            answer.completeExceptionally(Status.INTERNAL.withDescription("the driver sent no response").asRuntimeException());
           }
         });
     return answer;

@@ -46,9 +46,9 @@ public final class DriverFailure {
     Status status = Status.fromThrowable(failure);
     return switch (status.getCode()) {
       case DEADLINE_EXCEEDED -> status.withDescription(
-          method + " was not answered within " + limit.toSeconds() + " s").asRuntimeException();
+          method + " timed out after " + limit.toSeconds() + " s").asRuntimeException();
       case UNAVAILABLE -> status.getCause() == null ? status.asRuntimeException()
-          : status.withDescription("the driver does not answer").asRuntimeException();
+          : status.withDescription("the driver does not respond").asRuntimeException();
       default -> status.asRuntimeException();
     };
   }

@@ -62,9 +62,9 @@ public final class DriverFolder implements DriverSource {
           changed.reset();
         }
       } catch (ClosedWatchServiceException closed) {
-        log.debug("the folder {} is no longer watched", folder);
+        log.debug("the directory {} is no longer watched", folder);
       } catch (IOException | UncheckedIOException unreadable) {
-        log.warn("CSI plugins that come or go in {} are not noticed until swarmd is started again: {}", folder,
+        log.warn("CSI plugins added to or removed from {} are not detected until swarmd restarts: {}", folder,
             unreadable.getMessage());
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
@@ -114,7 +114,7 @@ public final class DriverFolder implements DriverSource {
         Files.deleteIfExists(folder);
       }
     } catch (IOException used) {
-      log.debug("the folder {} stays, as there are drivers in it", folder, used);
+      log.debug("keeping the directory {}, which contains drivers", folder, used);
     }
   }
 }

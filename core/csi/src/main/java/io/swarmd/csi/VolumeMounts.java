@@ -41,7 +41,7 @@ record VolumeMounts(DriverEndpoint endpoint, Driver driver, Executor files, Set<
 
   private static String safe(String id) {
     if (!SAFE_ID.matcher(id).matches()) {
-      throw Status.INVALID_ARGUMENT.withDescription("volume id \"" + id + "\" cannot be the name of a folder")
+      throw Status.INVALID_ARGUMENT.withDescription("volume id \"" + id + "\" is not a valid directory name")
           .asRuntimeException();
     }
     return id;
@@ -82,7 +82,7 @@ record VolumeMounts(DriverEndpoint endpoint, Driver driver, Executor files, Set<
     try {
       Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     } catch (IOException failure) {
-      throw new UncheckedIOException("folder " + folder + " cannot be made: " + failure.getMessage(), failure);
+      throw new UncheckedIOException("directory " + folder + " cannot be created: " + failure.getMessage(), failure);
     }
   }
 
@@ -137,7 +137,7 @@ record VolumeMounts(DriverEndpoint endpoint, Driver driver, Executor files, Set<
     try {
       Files.deleteIfExists(folder);
     } catch (IOException failure) {
-      throw new UncheckedIOException("staging folder " + folder + " cannot be deleted: " + failure.getMessage(), failure);
+      throw new UncheckedIOException("staging directory " + folder + " cannot be deleted: " + failure.getMessage(), failure);
     }
   }
 }

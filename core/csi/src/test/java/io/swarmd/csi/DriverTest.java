@@ -150,7 +150,7 @@ class DriverTest {
       Status status = failure(driver.call(ControllerGrpc.getCreateVolumeMethod(), DATA));
 
       assertThat(status.getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
-      assertThat(status.getDescription()).isEqualTo("CreateVolume was not answered within 1 s");
+      assertThat(status.getDescription()).isEqualTo("CreateVolume timed out after 1 s");
     }
   }
 
@@ -160,7 +160,7 @@ class DriverTest {
       Status status = failure(driver.call(ControllerGrpc.getCreateVolumeMethod(), DATA));
 
       assertThat(status.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-      assertThat(status.getDescription()).isEqualTo("the driver does not answer");
+      assertThat(status.getDescription()).isEqualTo("the driver does not respond");
     }
   }
 

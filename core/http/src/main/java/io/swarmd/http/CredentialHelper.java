@@ -65,7 +65,7 @@ public record CredentialHelper(String name, int seconds) {
 
   /** For an answer that is no JSON. */
   public IOException unreadable() {
-    return failure("does not answer as it should");
+    return failure("returned invalid output");
   }
 
   private IOException failure(String what) {

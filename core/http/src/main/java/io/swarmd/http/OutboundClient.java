@@ -185,7 +185,7 @@ public final class OutboundClient implements AutoCloseable {
       HttpResponse<String> response = sent.get(timeout.toSeconds(), TimeUnit.SECONDS);
       return new Answer(response.statusCode(), response.body());
     } catch (TimeoutException late) {
-      throw new IOException(way + " does not answer within " + timeout.toSeconds() + " s", late);
+      throw new IOException(way + " did not respond within " + timeout.toSeconds() + " s", late);
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException(url + ": interrupted");

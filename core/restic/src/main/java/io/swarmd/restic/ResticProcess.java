@@ -197,9 +197,9 @@ final class ResticProcess {
           idle = 0;
           idleForOthers = 0;
         } else if (waitsForOthers && ++idleForOthers >= LOOKS * TIMES_FOR_OTHERS) {
-          giveUp(process, "the dump stood still for " + restic.patience().multipliedBy(TIMES_FOR_OTHERS).toSeconds() + " s");
+          giveUp(process, "the dump stalled for " + restic.patience().multipliedBy(TIMES_FOR_OTHERS).toSeconds() + " s");
         } else if (!waitsForOthers && ++idle >= LOOKS) {
-          giveUp(process, "target " + restic.target().getName() + " did not answer for " + restic.patience().toSeconds() + " s"
+          giveUp(process, "target " + restic.target().getName() + " did not respond for " + restic.patience().toSeconds() + " s"
               + (errors.isEmpty() ? "" : ": " + complaint()));
         }
       }
@@ -247,7 +247,7 @@ final class ResticProcess {
       case NO_REPOSITORY -> "there is no repository at " + repository
           + (restic.target().getNodeId().isEmpty() ? " (was it moved or deleted?)" : " (is its disk mounted?)");
       case WRONG_PASSWORD -> "the repository at " + repository + " has another password";
-      case LOCKED, OTHER -> errors.isEmpty() ? "restic ended with " + exitCode : complaint();
+      case LOCKED, OTHER -> errors.isEmpty() ? "restic exited with " + exitCode : complaint();
     };
   }
 

@@ -67,7 +67,7 @@ class ResticTest {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Restic restic = new Restic(at("s3:http://127.0.0.1:" + silent.getLocalPort() + "/bucket"), Duration.ofSeconds(1),
           Restic.Folders.NONE);
-      assertThatThrownBy(restic::openOrCreate).hasMessage("target offsite did not answer for 1 s");
+      assertThatThrownBy(restic::openOrCreate).hasMessage("target offsite did not respond for 1 s");
     }
   }
 

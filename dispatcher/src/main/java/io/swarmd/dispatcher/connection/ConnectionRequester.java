@@ -124,7 +124,7 @@ final class ConnectionRequester {
 
   private static void log(Task task, String node, OpenConnection wanted, Optional<String> byNode) {
     if (!wanted.getPurpose().isEmpty()) {
-      log.info("{}{} reaches into task {} on node {}: {}", VisibleText.value(wanted.getCaller()),
+      log.info("{}{} connects to task {} on node {}: {}", VisibleText.value(wanted.getCaller()),
           byNode.map(id -> " (by node " + id + ")").orElse(""), TaskName.of(task), node,
           VisibleText.value(wanted.getPurpose()));
     }
@@ -165,8 +165,8 @@ final class ConnectionRequester {
       }
       String host = node.get().getDescription().getHostname();
       if (NetworkCarrier.of(node.get()) == NetworkCarrier.DOCKER_ENGINE) {
-        return refusal("task " + name + " runs on " + host + ", a Docker Engine, which lets only its own machine in: log in "
-            + "there, or use \"docker -H ssh://" + host + "\" with the container " + name);
+        return refusal("task " + name + " runs on " + host + ", a Docker Engine, which allows only local access: log in there, "
+            + "or use \"docker -H ssh://" + host + "\" with the container " + name);
       }
       if (node.get().getStatus().getState() == NodeStatus.State.DOWN) {
         return Optional.of(Status.UNAVAILABLE.withDescription("task " + name + " is on " + host + ", which is down"));

@@ -62,11 +62,11 @@ public final class NodeRpc {
       next.run();
     });
     Timer timer = loop.schedule(timeout, () -> call.end(
-        Status.DEADLINE_EXCEEDED.withDescription("the node did not answer within " + timeout.toSeconds() + " s")));
+        Status.DEADLINE_EXCEEDED.withDescription("the node did not respond within " + timeout.toSeconds() + " s")));
     return call.start().thenApply(status -> {
       timer.cancel();
       if (!status.isOk() || output.isEmpty()) {
-        throw (status.isOk() ? Status.UNAVAILABLE.withDescription("the node gave no answer") : status).asRuntimeException();
+        throw (status.isOk() ? Status.UNAVAILABLE.withDescription("the node sent no response") : status).asRuntimeException();
       }
       return ByteString.copyFrom(output);
     });
@@ -99,7 +99,7 @@ public final class NodeRpc {
     try {
       return parser.parseFrom(answer);
     } catch (InvalidProtocolBufferException unreadable) {
-      throw Status.INTERNAL.withDescription("the node's answer cannot be read").withCause(unreadable).asRuntimeException();
+      throw Status.INTERNAL.withDescription("the node's response cannot be read").withCause(unreadable).asRuntimeException();
     }
   }
 

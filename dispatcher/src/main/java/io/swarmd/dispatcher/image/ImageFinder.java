@@ -125,7 +125,7 @@ public final class ImageFinder implements AutoCloseable {
         image -> new Search(image, KnownImage.NOTHING.withCopies(Progress.copiesOfTasks(image, view))));
     search.usedNanos = environment.monotonicNanos();
     search.known = heard(search, request, asker);
-    loop.schedule(ANSWER_WITHIN, () -> tell(asker, waiting("nodes are asked for it", 1)));
+    loop.schedule(ANSWER_WITHIN, () -> tell(asker, waiting("querying nodes for it", 1)));
     proceed(search, asker);
   }
 

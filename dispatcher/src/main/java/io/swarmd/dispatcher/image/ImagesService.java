@@ -173,7 +173,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
       return Optional.empty();
     }
     return Optional.of(NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE
-        ? "a Docker Engine lets only its own machine in: use \"docker image ls\" there"
+        ? "a Docker Engine allows only local access: use \"docker image ls\" there"
         : "the node is " + (node.getStatus().getState() == NodeStatus.State.DOWN ? "down" : "not ready"));
   }
 

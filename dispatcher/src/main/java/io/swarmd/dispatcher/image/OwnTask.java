@@ -15,7 +15,7 @@ public final class OwnTask {
     Task task = view.get(Table.TASK, taskId).orElseThrow(() ->
         Status.NOT_FOUND.withDescription("task " + taskId + " not found").asRuntimeException());
     if (!task.getNodeId().equals(nodeId)) {
-      throw Status.PERMISSION_DENIED.withDescription("task " + taskId + " is not of this node").asRuntimeException();
+      throw Status.PERMISSION_DENIED.withDescription("task " + taskId + " is not assigned to this node").asRuntimeException();
     }
     return task;
   }

@@ -85,7 +85,7 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
     Task named = TaskTemplates.expand(SlotVolumes.named(task).toBuilder().setNodeId(source.getId()).build(),
         source.getDescription());
     if (mount < 0 || mount >= named.getSpec().getContainer().getMountsCount() || !SlotVolumes.copies(named, mount)) {
-      throw Status.INVALID_ARGUMENT.withDescription("mount " + Integer.toUnsignedString(mount) + " is no volume that moves")
+      throw Status.INVALID_ARGUMENT.withDescription("mount " + Integer.toUnsignedString(mount) + " is not a movable volume")
           .asRuntimeException();
     }
     // The home may just have been forgotten. What the source has must not get the id of the next data.

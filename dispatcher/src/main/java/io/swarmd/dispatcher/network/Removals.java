@@ -66,7 +66,7 @@ final class Removals {
       case ROUTE -> REMOVED.toBuilder().setRoute(DoorRoute.newBuilder().setName(change.getRoute().getName())).build();
       case CERTIFICATE ->
           REMOVED.toBuilder().setCertificate(DoorCertificate.newBuilder().setHost(change.getCertificate().getHost())).build();
-      case ITEM_NOT_SET -> throw new IllegalArgumentException("a change of nothing");
+      case ITEM_NOT_SET -> throw new IllegalArgumentException("the change has no item");
     };
   }
 }

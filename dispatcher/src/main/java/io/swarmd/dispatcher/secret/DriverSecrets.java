@@ -116,7 +116,7 @@ public final class DriverSecrets implements ProvidedSecrets {
     Timer slow = loop.schedule(SLOW, () ->
         report(task, task.getStatus().getState(), "waits for " + name + " from " + driver));
     Timer limit = loop.schedule(LIMIT, () -> answer.completeExceptionally(
-        new IllegalStateException(driver + " has not answered within " + LIMIT.toSeconds() + " s")));
+        new IllegalStateException(driver + " has not responded within " + LIMIT.toSeconds() + " s")));
     fetch.cancellations.add(() -> answer.cancel(false));
     fetch.handled.add(answer.whenCompleteAsync((provided, failure) -> {
       slow.cancel();

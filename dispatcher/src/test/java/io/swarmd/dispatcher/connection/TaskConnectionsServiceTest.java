@@ -299,7 +299,7 @@ class TaskConnectionsServiceTest {
     assertThat(failure(cancelled)).startsWith("CANCELLED");
     assertThat(List.of(toLate.completed, toCancelled.completed)).containsExactly(false, true);
     environment.runFor(TIMEOUT);
-    assertThat(failure(late)).isEqualTo("DEADLINE_EXCEEDED: the node did not answer within 60 s");
+    assertThat(failure(late)).isEqualTo("DEADLINE_EXCEEDED: the node did not respond within 60 s");
     assertThat(toLate.completed).isTrue();
   }
 

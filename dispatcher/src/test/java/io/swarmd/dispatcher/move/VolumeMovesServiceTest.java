@@ -94,7 +94,7 @@ class VolumeMovesServiceTest {
     assertThat(sent().toBuilder().clearDataId().build()).isEqualTo(VOLUME);
     assertThat(asked(task(), 1).getName()).isEqualTo("db.2.var-lib-x.47593b0f");
     for (int mount : new int[] {2, 3, -1}) {
-      assertThatThrownBy(() -> asked(task(), mount)).hasMessageContaining("is no volume that moves");
+      assertThatThrownBy(() -> asked(task(), mount)).hasMessageContaining("is not a movable volume");
     }
     assertThat(asked(task().setDesiredState(TaskState.COMPLETE).setJobIteration(Version.getDefaultInstance()), 0).getName())
         .as("for a job").isEqualTo(VOLUME.getName());

@@ -49,7 +49,7 @@ public final class BackupFile {
         file.number++;
       }
       if (in.read() >= 0) {
-        throw file.damaged("something follows its end");
+        throw file.damaged("it has trailing data");
       }
       return file.contents();
     } catch (EOFException early) {
@@ -66,7 +66,7 @@ public final class BackupFile {
   private void checkHead(byte[] head) {
     int format = BackupFrames.HEAD.length - 1;
     if (head.length <= format || !Arrays.equals(head, 0, format, BackupFrames.HEAD, 0, format)) {
-      throw new BackupException(path + " is no backup: 'swarmctl cluster backup' writes them");
+      throw new BackupException(path + " is not a backup: 'swarmctl cluster backup' writes them");
     }
     if (head[format] != BackupFrames.HEAD[format]) {
       throw new BackupException("the backup " + path + " is of format " + head[format] + " and this program knows only "

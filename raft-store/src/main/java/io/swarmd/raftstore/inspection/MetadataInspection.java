@@ -77,7 +77,7 @@ public final class MetadataInspection {
         throw new IllegalArgumentException("no vote");
       }
     } catch (IllegalArgumentException unreadable) {
-      throw new DamagedState(metadata, "it does not say term and vote", unreadable);
+      throw new DamagedState(metadata, "it lacks term and vote", unreadable);
     }
     long reached = Math.max(mark.term(), log.lastTerm());
     if (term < reached) {

@@ -43,7 +43,7 @@ public final class GroupRecord {
     LogEntryProto known = Stream.of(read(), log.members()).flatMap(Optional::stream)
         .max(Comparator.comparingLong(LogEntryProto::getIndex))
         .orElseThrow(() -> new IOException("this manager has never taken part in its group: nothing in "
-            + file.getParent() + " to go on with"));
+            + file.getParent() + " to continue from"));
     List<PeerId> members = members(known);
     if (members.stream().noneMatch(member -> member.nodeId().equals(self.nodeId()))) {
       throw new IOException("this manager was no member of its group yet, and may lack data: continue from another one");

@@ -72,7 +72,7 @@ public final class LiveKeyRing implements AutoCloseable {
       ring = after.ring();
     }
     if (after.ring().current().id() != before) {
-      log.info("what is new is sealed with {} from now on", after.ring().current());
+      log.info("new data is sealed with {} from now on", after.ring().current());
       listeners.forEach(Runnable::run);
     }
     return after;

@@ -52,8 +52,8 @@ public final class StoredKeyRing implements RingStorage {
   }
 
   private static IdentityException damaged(Exception cause) {
-    return new IdentityException("the data keys in swarm-node.key are damaged: bring the file back from a copy, or "
-        + "empty the state directory and join again", cause);
+    return new IdentityException("the data keys in swarm-node.key are damaged: restore the file from a backup, or empty the "
+        + "state directory and join again", cause);
   }
 
   private static int checksum(byte[] contents) {
@@ -84,7 +84,7 @@ public final class StoredKeyRing implements RingStorage {
   private static KeptKeys kept(KeyFile file) {
     byte[] secret = file.secrets().get(KeyFile.DATA_KEYS);
     if (secret == null) {
-      throw new IdentityException("this node holds no data keys: it is no manager any more");
+      throw new IdentityException("this node holds no data keys: it is no longer a manager");
     }
     return new KeptKeys(decode(secret), file.lock().isPresent(), file.needsRotation());
   }

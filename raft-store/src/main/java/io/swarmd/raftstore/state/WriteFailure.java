@@ -13,7 +13,7 @@ public final class WriteFailure {
   /** The exception names what failed, the innermost cause, and what to do. */
   public static IOException of(Path directory, String what, Throwable cause) {
     String advice = isNoSpace(cause)
-        ? "no space left on device: make room for this node to go on; what was acknowledged is kept"
+        ? "no space left on device: free disk space for this node to continue; acknowledged writes are kept"
         : rootText(cause);
     return new IOException(what + " in " + directory + " cannot be written: " + advice, cause);
   }

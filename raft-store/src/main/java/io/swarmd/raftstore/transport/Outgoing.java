@@ -154,7 +154,7 @@ public final class Outgoing implements RaftServerRpc {
 
   private static <Q, A> CompletableFuture<A> async(
       Channel over, MethodDescriptor<Q, A> method, Q request, Duration timeout) {
-    CallAnswer<A> reply = new CallAnswer<>(failure -> new IOException("the peer did not answer: " + failure, failure));
+    CallAnswer<A> reply = new CallAnswer<>(failure -> new IOException("the peer did not respond: " + failure, failure));
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     ClientCalls.asyncUnaryCall(over.newCall(method, options), request, reply);
     return reply.future();

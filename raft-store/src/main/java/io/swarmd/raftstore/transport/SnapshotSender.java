@@ -43,7 +43,7 @@ final class SnapshotSender {
             return false;
           }
           default -> {
-            log.warn("manager {} does not take the swarm's objects and is asked again: it answers {}", follower(),
+            log.warn("manager {} rejected the snapshot, retrying: it responded {}", follower(),
                 reply.getResult());
             return false;
           }
@@ -51,7 +51,7 @@ final class SnapshotSender {
       }
       return installed(snapshot);
     } catch (ExecutionException | IllegalStateException failed) {
-      log.warn("manager {} cannot be sent the swarm's objects, which is tried again: {}", follower(),
+      log.warn("cannot send the snapshot to manager {}, retrying: {}", follower(),
           FailureCause.of(failed).getMessage());
       return false;
     }

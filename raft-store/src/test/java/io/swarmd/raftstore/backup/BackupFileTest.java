@@ -83,7 +83,7 @@ class BackupFileTest {
     byte[] foreign = whole.clone();
     foreign[7] = 9;
     refused(foreign, "is of format 9 and this program knows only format 1");
-    refused("hello".getBytes(), "is no backup");
+    refused("hello".getBytes(), "is not a backup");
     Files.delete(file);
     assertThatThrownBy(() -> BackupFile.read(file, KEY)).hasMessageContaining("there is no such file");
   }
@@ -104,7 +104,7 @@ class BackupFileTest {
           .hasMessageNotContaining("\n");
     }
     refused(Arrays.copyOf(whole, whole.length - 1), "is cut off");
-    refused(Arrays.copyOf(whole, whole.length + 1), "something follows its end");
+    refused(Arrays.copyOf(whole, whole.length + 1), "it has trailing data");
     byte[] changed = whole.clone();
     changed[whole.length / 2] ^= 1;
     refused(changed, "does not match its checksum; use another copy");

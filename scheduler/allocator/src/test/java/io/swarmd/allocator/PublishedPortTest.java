@@ -166,7 +166,7 @@ class PublishedPortTest extends AllocatorFixture {
     assertThat(configured.get(Table.SERVICE, "s").getEndpoint().getPortsList()).extracting(PortConfig::getPublishedPort)
         .containsExactly(20_000, 20_002);
     assertThat(configured.get(Table.TASK, "t").getStatus().getErr())
-        .isEqualTo("port 22/tcp is kept for the machines themselves");
+        .isEqualTo("port 22/tcp is reserved for the hosts");
   }
 
   @Test

@@ -101,7 +101,7 @@ public final class TaskOrchestrator implements ControlLoop {
     switch (outcome) {
       case Outcome.Committed committed -> state.work().land(unit.key()).written(snapshot, now);
       case Outcome.Refused refused -> {
-        log.warn("a change of {} was refused: {}", unit.key(), refused.text());
+        log.warn("a change of {} was rejected: {}", unit.key(), refused.text());
         retry(unit, now.plus(Worklist.REFUSED_RETRY_AFTER));
       }
       case Outcome.Conflict conflict -> retry(unit, now.plus(Worklist.RETRY_AFTER));

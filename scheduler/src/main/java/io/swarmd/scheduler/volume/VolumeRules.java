@@ -47,7 +47,7 @@ record VolumeRules(Used used, RequestedVolume mount, Hosts hosts) {
     }
     if (!VolumeStates.isCreated(used.volume())) {
       String reason = used.volume().getMessage();
-      return because("is not made yet" + (reason.isEmpty() ? "" : ": " + reason));
+      return because("is not created yet" + (reason.isEmpty() ? "" : ": " + reason));
     }
     if (spec().getAvailability() != VolumeAvailability.ACTIVE) {
       return because("takes no new tasks: its availability is " + spec().getAvailability().name().toLowerCase(Locale.ROOT));

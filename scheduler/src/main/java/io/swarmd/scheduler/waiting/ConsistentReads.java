@@ -37,7 +37,7 @@ final class ConsistentReads {
     Optional<User> user = CallingUser.current();
     if (!calls.tryAcquire()) {
       refuse(observer, Status.RESOURCE_EXHAUSTED.withDescription(
-          "this manager is explaining as much as it can: ask again in a moment"));
+          "this manager is busy with other queries: try again in a moment"));
       return;
     }
     CompletableFuture<R> answer = store.readBarrier().thenApplyAsync(reached -> {
@@ -65,8 +65,8 @@ final class ConsistentReads {
     boolean ofStore = failure instanceof StoreException || failure.getCause() instanceof StoreException;
     return ofStore
         ? Status.UNAVAILABLE.withDescription(
-            "this manager does not know what is committed: ask again when there is a leader")
-        : Status.INTERNAL.withCause(failure).withDescription("the cluster could not be summed up: " + failure);
+            "this manager does not know what is committed: try again when there is a leader")
+        : Status.INTERNAL.withCause(failure).withDescription("cannot summarize the cluster: " + failure);
   }
 
   static void refuse(StreamObserver<?> observer, Status status) {

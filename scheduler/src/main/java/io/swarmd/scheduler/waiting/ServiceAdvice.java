@@ -229,8 +229,8 @@ final class ServiceAdvice {
         .filter(mount -> mount.getType() == Mount.Type.BIND && !mount.getBindOptions().getCreatemountpoint())
         .filter(mount -> Homes.of(task, mount, view).isEmpty())
         .filter(isMade).findFirst().map(mount -> "have " + mount.getSource() + " on all " + nodes.size()
-            + " nodes that may run this, or choose one (--constraint node.hostname==NAME): a mount takes the folder of the"
-            + " machine where the task runs");
+            + " nodes that may run this, or choose one (--constraint node.hostname==NAME): a mount uses the directory of the "
+            + "machine where the task runs");
   }
 
   /** Empty also when no node could run the service without networks and ports, as {@link #onNodes} then says why. */

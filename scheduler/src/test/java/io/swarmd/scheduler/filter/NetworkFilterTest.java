@@ -89,10 +89,10 @@ class NetworkFilterTest {
       "carries, six, ''",
       "engine, six, ''",
       "ipv4, back, ''",
-      "ipv4, six, 'network six has IPv6, which the kernel there does not know: overlay networks not available on 1 node'",
+      "ipv4, six, 'network six has IPv6, which the kernel there does not support: overlay networks not available on 1 node'",
       "rootless, back, 'swarmd does not run as root: overlay networks not available on 1 node'",
       "rootless, ingress, 'swarmd does not run as root: published ports not available on 1 node'",
-      "mute, back, 'swarmd there cannot carry networks: overlay networks not available on 1 node'",
+      "mute, back, 'swarmd there does not support networks: overlay networks not available on 1 node'",
       "old, back, 'swarmd there is of a release without networks: overlay networks not available on 1 node'"})
   void aNodeTakesTasksWhoseNetworksItSupports(String kind, String network, String refusal) {
     assertThat(refusal(task("web", network), host(kind))).isEqualTo(refusal);

@@ -112,13 +112,13 @@ record StepCall(DriverCall call, Function<DriverAnswer, StepResult> result) {
 
   private static VolumeInfo info(io.swarmd.api.csi.Volume made, VolumeSpec spec) {
     if (made.getVolumeId().isEmpty()) {
-      throw Status.INTERNAL.withDescription("the driver made a volume without an id").asRuntimeException();
+      throw Status.INTERNAL.withDescription("the driver created a volume without an id").asRuntimeException();
     }
     List<Topology> required = spec.getAccessibilityRequirements().getRequisiteList();
     List<Topology> places = made.getAccessibleTopologyList().stream().map(CsiConversions::fromDriver).toList();
     if (!required.isEmpty() && !places.isEmpty()
         && places.stream().noneMatch(place -> required.stream().anyMatch(wanted -> overlap(place, wanted)))) {
-      throw Status.FAILED_PRECONDITION.withDescription("the driver made the volume " + made.getVolumeId() + " in "
+      throw Status.FAILED_PRECONDITION.withDescription("the driver created the volume " + made.getVolumeId() + " in "
           + new TreeMap<>(places.getFirst().getSegmentsMap()) + ", outside the required topology: delete it there")
           .asRuntimeException();
     }

@@ -64,7 +64,7 @@ class ContentTest {
     assertThat(UserFiles.withService("env_file: [{path: no.env, required: false}]").environment())
         .isEmpty();
     assertThat(UserFiles.withService("env_file: no.env").error()).isEqualTo("compose.yaml:4: services.a.env_file names no.env, "
-        + "and there is no such file: make it, or write {path: no.env, required: false}");
+        + "and there is no such file: create it, or write {path: no.env, required: false}");
   }
 
   @Test

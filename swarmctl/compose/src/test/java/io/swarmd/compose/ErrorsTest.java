@@ -72,7 +72,7 @@ class ErrorsTest {
       "stop_grace_period: 5x | stop_grace_period must be a duration, not \"5x\": write it as 90s, 1m30s or 500ms",
       "environment: x        | environment must be a mapping: write \"name: value\" lines below it, or a list of \"- "
           + "name=value\"",
-      "environment: ['A =b'] | environment[0] has a blank in front of \"=\": write A=b",
+      "environment: ['A =b'] | environment[0] has a space before \"=\": write A=b",
       "networks: x           | networks must be a mapping: write \"name: value\" lines below it, or a list of names",
       "networks: [[x]]       | networks[0] must be a name",
       "depends_on: {b: {condition: ready}} | depends_on.b.condition must be service_started, service_healthy or "
@@ -98,10 +98,10 @@ class ErrorsTest {
       "volumes: ['data:/b:ro:c'] | volumes[0] has too many colons: write it as \"data:/var/lib/data\"",
       "volumes: [{target: /a}] | volumes[0] lacks type: write type: volume",
       "volumes: [{type: disk, target: /a}] | volumes[0].type must be bind, volume, tmpfs, cluster, npipe or image, not \"disk\"",
-      "volumes: [{type: bind, target: /a}] | volumes[0] lacks source: write the folder or file to bind, as source: ./data",
+      "volumes: [{type: bind, target: /a}] | volumes[0] lacks source: write the directory or file to bind, as source: ./data",
       "volumes: [{type: tmpfs, target: /a, tmpfs: {size: -1}}] | volumes[0].tmpfs.size must not be negative: write it as 64m",
       "env_file: [{path: e, format: x}] | env_file has the format x: write raw, or leave it out",
-      "label_file: no.labels | label_file names no.labels, and there is no such file: make it, or remove its name",
+      "label_file: no.labels | label_file names no.labels, and there is no such file: create it, or remove its name",
       "build: {dockerfile: a, dockerfile_inline: b} | build has dockerfile and dockerfile_inline: write one of them"})
   void wrongValues(String attribute, String message) {
     assertThat(UserFiles.withService(attribute).error()).isEqualTo("compose.yaml:4: services.a." + message);
@@ -145,7 +145,7 @@ class ErrorsTest {
     assertThat(UserFiles.with("services:\n  a:").error())
         .isEqualTo("compose.yaml:2: services.a has neither image nor build: write image: NAME");
     assertThat(UserFiles.with("services:\n  a b: {image: x}").error())
-        .isEqualTo("compose.yaml:2: services.a b is no name: use letters, digits, \".\", \"_\" and \"-\"");
+        .isEqualTo("compose.yaml:2: services.a b is not a valid name: use letters, digits, \".\", \"_\" and \"-\"");
   }
 
   @Test
@@ -160,7 +160,7 @@ class ErrorsTest {
   void warningsComeWithErrors() {
     assertThatThrownBy(() -> UserFiles.with("services:\n  a: {image: $TAG}\n  b: {image: '$TAG$PORT'}").read())
         .isInstanceOfSatisfying(ComposeException.class, failure -> assertThat(failure.warnings()).extracting(Problem::toString)
-            .containsExactly("compose.yaml:2: an empty text stands for each variable that is not set: TAG, PORT"));
+            .containsExactly("compose.yaml:2: unset variables default to an empty string: TAG, PORT"));
   }
 
   @ParameterizedTest

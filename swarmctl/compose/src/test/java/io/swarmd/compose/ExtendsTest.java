@@ -74,10 +74,10 @@ class ExtendsTest {
   void aCircleNamesServicesAndFiles() {
     assertThat(UserFiles.with("services: {a: {extends: {file: b.yaml, service: b}}}")
         .file("b.yaml", "services: {b: {extends: {file: compose.yaml, service: a}}}").error())
-        .isEqualTo("compose.yaml:1: services.a.extends makes a circle: "
-            + "a in compose.yaml extends b in b.yaml extends a in compose.yaml");
+        .isEqualTo(
+            "compose.yaml:1: services.a.extends forms a cycle: a in compose.yaml extends b in b.yaml extends a in compose.yaml");
     assertThat(UserFiles.with("services: {a: {extends: a}}").error())
-        .isEqualTo("compose.yaml:1: services.a.extends makes a circle: a in compose.yaml extends a in compose.yaml");
+        .isEqualTo("compose.yaml:1: services.a.extends forms a cycle: a in compose.yaml extends a in compose.yaml");
   }
 
   @Test

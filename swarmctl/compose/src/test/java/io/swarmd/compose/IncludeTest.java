@@ -102,15 +102,15 @@ class IncludeTest {
   void aCircleNamesItsFiles() {
     assertThat(UserFiles.with("include: [one.yaml]")
         .file("one.yaml", "include: [two.yaml]").file("two.yaml", "services: {}\ninclude: [one.yaml]").error())
-        .isEqualTo("two.yaml:2: include makes a circle: one.yaml includes two.yaml includes one.yaml");
+        .isEqualTo("two.yaml:2: include forms a cycle: one.yaml includes two.yaml includes one.yaml");
     assertThat(UserFiles.with("include: [compose.yaml]").error())
-        .isEqualTo("compose.yaml:1: include makes a circle: compose.yaml includes compose.yaml");
+        .isEqualTo("compose.yaml:1: include forms a cycle: compose.yaml includes compose.yaml");
   }
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '~', value = {
       "[no.yaml]               | include names no.yaml, and there is no such file: check its path",
-      "[{path: b.yaml, env_file: no.env}] | include names no.env, and there is no such file: make it, or remove its name",
+      "[{path: b.yaml, env_file: no.env}] | include names no.env, and there is no such file: create it, or remove its name",
       "[{env_file: b}]         | include lacks path: write path: other/compose.yaml",
       "['https://x.example/b.yaml'] | include names https://x.example/b.yaml, but only files of this machine are read: download "
           + "it, and name the copy",

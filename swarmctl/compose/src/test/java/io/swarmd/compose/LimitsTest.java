@@ -43,7 +43,7 @@ class LimitsTest {
   @Test
   void includes() {
     assertThat(UserFiles.with("include: [{path: [b.yaml, compose.yaml]}]").file("b.yaml", SERVICE).error())
-        .endsWith("makes a circle: compose.yaml includes compose.yaml");
+        .endsWith("forms a cycle: compose.yaml includes compose.yaml");
     UserFiles files = UserFiles.with("include: [1.yaml]").file("31.yaml", SERVICE);
     IntStream.rangeClosed(1, 30).forEach(n -> files.file(n + ".yaml", "include: [%d.yaml, %<d.yaml]".formatted(n + 1)));
     assertThat(files.error()).endsWith("is used more than 1000 times in this project");

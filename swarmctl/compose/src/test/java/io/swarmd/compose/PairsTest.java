@@ -39,9 +39,10 @@ class PairsTest {
   @Test
   void variablesThatCannotBe() {
     assertThat(withVariables("environment: {A: '${}'}").error())
-        .startsWith("compose.yaml:4: services.a.environment.A cannot be filled: ${} in \"${}\" is no variable");
+        .startsWith("compose.yaml:4: services.a.environment.A cannot be interpolated: ${} in \"${}\" is not a valid variable");
     assertThat(withVariables("environment: {A: '${U:?why}'}").error())
-        .isEqualTo("compose.yaml:4: services.a.environment.A cannot be filled: required variable U is missing a value: why");
+        .isEqualTo(
+            "compose.yaml:4: services.a.environment.A cannot be interpolated: required variable U is missing a value: why");
   }
 
   @ParameterizedTest
@@ -73,7 +74,7 @@ class PairsTest {
   @Test
   void namesThatAreNoText() {
     assertThat(UserFiles.withService("environment:\n  TRUE: 1").error())
-        .isEqualTo("compose.yaml:5: services.a.environment has the name true, which is no text: write it in quotes");
+        .isEqualTo("compose.yaml:5: services.a.environment has the name true, which is not a string: write it in quotes");
   }
 
   @Test
@@ -86,7 +87,7 @@ class PairsTest {
   @Test
   void namesThatStandTwice() {
     assertThat(UserFiles.withService("tty: true\ntty: false").error())
-        .isEqualTo("compose.yaml:5: services.a.tty stands also in line 4: remove one of them");
+        .isEqualTo("compose.yaml:5: services.a.tty is also defined in line 4: remove one of them");
   }
 
   @Test
@@ -170,7 +171,7 @@ class PairsTest {
     assertThat(withEnvFile("A=\"d $S\"\nB='$S'\n").environment()).isEqualTo(Map.of("A", "d s", "B", "$S"));
     assertThat(withEnvFile("A=a#b\nB=a #b\n").environment()).isEqualTo(Map.of("A", "a#b", "B", "a"));
     assertThat(withEnvFile("A B=1\n").error())
-        .isEqualTo("e.env:1: the name 'A B' has a blank in it: write NAME=value, with one variable a line");
+        .isEqualTo("e.env:1: the name 'A B' contains a space: write NAME=value, with one variable per line");
   }
 
   @Test
@@ -208,6 +209,6 @@ class PairsTest {
         services:
           a: {image: x, depends_on: [b]}
           b: {image: x, depends_on: [a]}
-        """).error()).isEqualTo("compose.yaml:2: services.a.depends_on makes a dependency cycle: a -> b -> a");
+        """).error()).isEqualTo("compose.yaml:2: services.a.depends_on forms a dependency cycle: a -> b -> a");
   }
 }

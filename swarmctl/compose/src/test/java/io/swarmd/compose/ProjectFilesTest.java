@@ -88,7 +88,7 @@ class ProjectFilesTest {
     assertThat(image(files.variable("COMPOSE_ENV_FILES", "two,one"), request -> request)).isEqualTo("x1");
     assertThat(image(files.variable("V", "shell"), request -> request)).isEqualTo("xshell");
     assertThat(files("compose.yaml").file(".env", "V=env").variable("COMPOSE_DISABLE_ENV_FILE", "1").warnings())
-        .containsExactly("compose.yaml:1: an empty text stands for each variable that is not set: V");
+        .containsExactly("compose.yaml:1: unset variables default to an empty string: V");
   }
 
   private static String image(UserFiles files, UnaryOperator<ComposeRequest> change) {
@@ -157,13 +157,13 @@ class ProjectFilesTest {
   @Test
   void errors() {
     assertThat(new UserFiles().error()).isEqualTo("/shop: there is no compose.yaml, compose.yml, docker-compose.yml, "
-        + "docker-compose.yaml here or in a folder above: write one, or name yours with -c");
+        + "docker-compose.yaml here or in a parent directory: write one, or name yours with -c");
     assertThatThrownBy(() -> new UserFiles().readFiles("x.yaml")).hasMessage("x.yaml: there is no such file: check its path");
     assertThatThrownBy(() -> files("compose.yaml").read(request -> request.withEnvFiles(Path.of("x.env"))))
-        .hasMessage("x.env: there is no such file of variables: check its path");
+        .hasMessage("x.env: there is no such env file: check its path");
     assertThatThrownBy(() -> files("compose.yaml").read(request -> request.withName("a b")))
-        .hasMessage("the name of the project: "
-        + "\"a b\" is no name: use letters, digits, \"_\" and \"-\", and begin with a letter or a digit");
+        .hasMessage("the name of the project: \"a b\" is not a valid name: use letters, digits, \"_\" and \"-\", and begin with "
+            + "a letter or a digit");
     assertThat(UserFiles.with("").error()).isEqualTo("compose.yaml: this file is empty: write services:, and a service below it");
     assertThat(UserFiles.with("# nothing\n---\n").error()).contains("this file is empty");
     assertThat(UserFiles.with("- a").error())

@@ -21,7 +21,7 @@ class SavedFilesTest {
     UserFiles files = UserFiles.withService("environment: {P: \"${P}\"}").file(".env", "A=1\nP=$2b$12$Pg8A.R220\nQ='$Quoted'\n");
 
     assertThat(files.environment()).containsEntry("P", "$2b$12.R220");
-    assertThat(files.warnings()).singleElement().asString().contains(".env:2").endsWith("not set: Pg8A");
+    assertThat(files.warnings()).singleElement().asString().contains(".env:2").endsWith("empty string: Pg8A");
     assertThat(withEnvFile("P=a$Rest\nQ=${OTHER:-}").warnings()).singleElement().asString()
         .contains("a.env:1").endsWith(": Rest");
   }

@@ -32,7 +32,7 @@ import java.util.List;
 /** The commands for the access policy (docs/reference/teams/policy.md, 1.3). */
 public final class AccessCommands {
 
-  private static final Flag FORCE = Flag.toggle("--force", "-f", "do not ask");
+  private static final Flag FORCE = Flag.toggle("--force", "-f", "do not prompt for confirmation");
   private static final int TOKEN_BYTES = 32;
 
   /** Leaves room for comments, and for files in UTF-32. */
@@ -41,13 +41,13 @@ public final class AccessCommands {
   private AccessCommands() {}
 
   public static Group group() {
-    return Group.of("access", "Who may do what, and which team owns which stacks", () -> List.of(
-        Command.of("apply", "Replace the policy by that of a file; - is standard input", "<file>",
+    return Group.of("access", "Manage the access policy and teams", () -> List.of(
+        Command.of("apply", "Replace the policy from a file; - reads standard input", "<file>",
             ArgumentRule.one("file missing", "apply command takes exactly 1 argument"), List.of(), AccessCommands::apply),
         Command.of("show", "Print the policy as a file for apply", "", ArgumentRule.none("show command takes no arguments"),
             List.of(), AccessCommands::show),
         AccessTestCommand.command(),
-        Command.of("token", "Make a token for a program, and print its lines for the file", "<name>",
+        Command.of("token", "Create an access token and print its policy entry", "<name>",
             ArgumentRule.one("name missing", "token command takes exactly 1 argument"), List.of(), AccessCommands::token),
         Command.of("whoami", "Show your name, roles and teams", "", ArgumentRule.none("whoami command takes no arguments"),
             List.of(), AccessCommands::whoami),
@@ -100,7 +100,7 @@ public final class AccessCommands {
     }
     if (!in.on(FORCE.name()) && !in.confirms("This removes the policy: everybody who reaches a manager may then do everything, "
         + "also with the certificate of a team's member.")) {
-      throw new CommandException("the policy stays");
+      throw new CommandException("the policy was not removed");
     }
     in.access().removePolicy(RemovePolicyRequest.getDefaultInstance());
     in.out().println("The policy is removed");

@@ -18,14 +18,14 @@ import java.util.Optional;
 /** The command {@code access test} (docs/reference/teams/policy.md, 1.7). */
 final class AccessTestCommand {
 
-  private static final Flag USER = Flag.text("--as", "a user, or token:NAME, in place of yourself; for admins");
+  private static final Flag USER = Flag.text("--as", "test as this user, or token:NAME (admins only)");
   private static final Flag GROUPS = Flag.list("--group", "groups of that user: ou:UNIT, group:GROUP or oidc:GROUP");
   private static final String TOKEN = "token:";
 
   private AccessTestCommand() {}
 
   static Command command() {
-    return Command.of("test", "Show what a deploy would be refused, and change nothing; exits with 1 on a refusal", "<stack>",
+    return Command.of("test", "Check a deploy against the policy without applying it; exits with 1 if denied", "<stack>",
         ArgumentRule.one("stack missing", "test command takes exactly 1 argument"),
         Flag.together(List.of(USER, GROUPS), StackCommands.fileFlags()), AccessTestCommand::run);
   }

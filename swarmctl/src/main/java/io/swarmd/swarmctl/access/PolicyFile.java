@@ -246,8 +246,8 @@ final class PolicyFile {
         return text;
       }
       if (!isNothing(value)) {
-        error(value instanceof Scalar ? "must be a text: write it in quotes"
-            : "must be a text: write it in quotes, and without a blank after a colon, as \"ou:shop\"");
+        error(value instanceof Scalar ? "must be a string: write it in quotes"
+            : "must be a string: write it in quotes, and without a space after a colon, as \"ou:shop\"");
       }
       return "";
     }

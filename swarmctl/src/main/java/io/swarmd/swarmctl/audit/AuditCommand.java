@@ -18,17 +18,17 @@ import java.util.Optional;
 /** {@code audit}: prints the audit log, oldest entry first. */
 public final class AuditCommand {
 
-  private static final Flag USER = Flag.text("--user", "show only what this user did");
-  private static final Flag STACK = Flag.text("--stack", "show only what was done to this stack");
+  private static final Flag USER = Flag.text("--user", "filter by user");
+  private static final Flag STACK = Flag.text("--stack", "filter by stack");
   private static final Flag SINCE =
-      Flag.text("--since", "show only what was done since a time (2026-11-21T03:12:00Z) or for a span (42m, 7d)");
+      Flag.text("--since", "show entries since a timestamp (2026-11-21T03:12:00Z) or relative time (42m, 7d)");
   private static final Flag FORMAT =
-      Flag.text("--format", "table", "how to show it: table, or json for one object on each line").oneOf("table", "json");
+      Flag.text("--format", "table", "output format: table, or json (one object per line)").oneOf("table", "json");
 
   private AuditCommand() {}
 
   public static Command command() {
-    return Command.of("audit", "Show who changed what, and who was refused", "",
+    return Command.of("audit", "Show the audit log of changes and denied requests", "",
         ArgumentRule.none("audit command takes no arguments"), List.of(USER, STACK, SINCE, FORMAT), AuditCommand::show);
   }
 
@@ -58,6 +58,6 @@ public final class AuditCommand {
       return Optional.of(in.now().minus(Duration.ofDays(Integer.parseInt(text, 0, text.length() - 1, 10))));
     }
     return Optional.of(Moments.parse(text, in.now()).orElseThrow(
-        () -> SINCE.refusal(text, "must be a time like 2026-11-21T03:12:00Z, seconds since 1970, or a span like 42m or 7d")));
+        () -> SINCE.refusal(text, "must be a time like 2026-11-21T03:12:00Z, seconds since 1970, or a duration like 42m or 7d")));
   }
 }

@@ -42,9 +42,10 @@ import java.util.stream.Collectors;
 /** The commands for the targets of backups (docs/services/volume-backups.md). */
 public final class BackupCommands {
 
-  private static final Flag KEYS = Flag.text("--keys", "file with the lines AWS_ACCESS_KEY_ID=... and AWS_SECRET_ACCESS_KEY=..., "
-      + "and RESTIC_PASSWORD=... for a repository that exists; - reads standard input. Without it, these variables are read");
-  private static final Flag FORCE = Flag.toggle("--force", "-f", "do not ask first");
+  private static final Flag KEYS = Flag.text("--keys", "file with the lines AWS_ACCESS_KEY_ID=... and "
+      + "AWS_SECRET_ACCESS_KEY=..., and RESTIC_PASSWORD=... for an existing repository; - reads standard input. Defaults to "
+      + "these environment variables");
+  private static final Flag FORCE = Flag.toggle("--force", "-f", "do not prompt for confirmation");
   private static final String ACCESS_KEY = "AWS_ACCESS_KEY_ID";
   private static final String SECRET_KEY = "AWS_SECRET_ACCESS_KEY";
   private static final String REGION = "AWS_DEFAULT_REGION";
@@ -68,17 +69,17 @@ public final class BackupCommands {
   private BackupCommands() {}
 
   public static Group group() {
-    return Group.of("backup", "Backups, and the places that they go to", () -> List.of(
-        Group.of("target", "The places that backups go to", () -> List.of(
+    return Group.of("backup", "Manage backups and their targets", () -> List.of(
+        Group.of("target", "Manage backup targets", () -> List.of(
             Command.of("add", "Add a target, and create its restic repository if there is none", "<name> <repository>", words -> {
               if (words.size() != 2) {
                 throw new UsageException(
-                    "add command takes a name and a repository, such as s3:HOST/BUCKET or node:NODE:/FOLDER");
+                    "add command takes a name and a repository, such as s3:HOST/BUCKET or node:NODE:/DIRECTORY");
               }
             }, List.of(KEYS), BackupCommands::add),
             Command.of("ls", "List targets", "", ArgumentRule.none("ls command takes no arguments"), TARGETS.flags(),
                 in -> TARGETS.show(in, () -> targets(in))),
-            Command.of("remove", "Forget targets; their backups stay", "<name>...", ArgumentRule.some("target name missing"),
+            Command.of("remove", "Remove targets; their backups are kept", "<name>...", ArgumentRule.some("target name missing"),
                 List.of(FORCE), in -> in.forEachArgument(name -> remove(in, name))).alias("rm")))));
   }
 
@@ -114,7 +115,7 @@ public final class BackupCommands {
       throw failed;
     }
     in.err().println("Added target " + target.getName()
-        + (created ? " with a new repository." : " with the repository that is there.")
+        + (created ? " with a new repository." : " with the existing repository.")
         + (isNew ? " Keep this line outside the swarm. It is shown only now, and no backup can be read without it:" : ""));
     if (isNew) {
       in.out().println(PASSWORD + "=" + target.getPassword());

@@ -88,7 +88,7 @@ public final class ClusterCommands {
 
     private static final Flag OUTPUT = new Flag("--output", "-o", Flag.Kind.TEXT, "", "File to write; it must not exist");
     private static final Flag KEY = Flag.text("--restore-key-file",
-        "File with the key that seals the backup, written as an unlock key is; without it one is made and printed");
+        "File with the backup's encryption key, in unlock key format; by default one is generated and printed");
 
     private ClusterBackup() {}
 
@@ -109,7 +109,7 @@ public final class ClusterCommands {
         throw new CommandException("cannot write " + target + ": " + AtomicFile.reason(refused));
       } catch (StatusRuntimeException failed) {
         throw failed.getStatus().getCode() == Status.Code.UNIMPLEMENTED
-            ? new CommandException("this manager cannot take backups: it is none of swarmd's") : failed;
+            ? new CommandException("this manager cannot take backups: it does not run swarmd") : failed;
       }
     }
 
@@ -142,7 +142,7 @@ public final class ClusterCommands {
         }
       }
       if (!whole) {
-        throw new CommandException("the manager ended the backup before it was whole; nothing is written, try again");
+        throw new CommandException("the manager sent an incomplete backup; nothing is written, try again");
       }
       file.keep();
       report(in, begin, file);
@@ -165,7 +165,7 @@ public final class ClusterCommands {
   /** Shows how another machine can join the cluster, like {@code docker swarm join-token}. */
   private static final class JoinToken {
 
-    private static final Flag ROTATE = Flag.toggle("--rotate", "make a new token first; the old one lets nobody in then");
+    private static final Flag ROTATE = Flag.toggle("--rotate", "rotate the token first, invalidating the old one");
     private static final Flag QUIET = Flag.toggle(Output.QUIET.name(), "-q", "show the token only");
     private static final String WORKER = "worker";
     private static final String MANAGER = "manager";
@@ -174,7 +174,7 @@ public final class ClusterCommands {
 
     static Command command() {
       String missing = "name the role that the new node is to have: worker or manager";
-      return Command.of("join-token", "Show how a node joins, and the token for it", "worker|manager",
+      return Command.of("join-token", "Show the join command and token", "worker|manager",
           ArgumentRule.one(missing, missing), List.of(ROTATE, QUIET), JoinToken::show);
     }
 

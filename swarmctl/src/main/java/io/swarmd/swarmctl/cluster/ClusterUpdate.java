@@ -44,17 +44,17 @@ final class ClusterUpdate {
 
   private static List<Flag> flags() {
     List<Flag> flags = new ArrayList<>(List.of(
-        Flag.signed("--taskhistory", "", "how many tasks of a slot are kept for reference"),
-        Flag.span("--certexpiry", "", "how long node certificates are valid"),
-        Flag.span("--heartbeatperiod", "", "how often nodes are expected to report"),
+        Flag.signed("--taskhistory", "", "task history retention limit per slot"),
+        Flag.span("--certexpiry", "", "validity period of node certificates"),
+        Flag.span("--heartbeatperiod", "", "heartbeat period of nodes"),
         Flag.unsigned(
-            "--snapshot-interval", "", "log entries between two snapshots; for managers that are Docker Engines"),
-        Flag.unsigned("--max-snapshots", "", "older snapshots that are kept; for such managers"),
+            "--snapshot-interval", "", "log entries between snapshots (Docker Engine managers only)"),
+        Flag.unsigned("--max-snapshots", "", "number of old snapshots to retain (Docker Engine managers only)"),
         ExternalAuthority.FLAG,
-        Flag.text("--log-driver", "the log driver of services that name none"),
+        Flag.text("--log-driver", "default log driver for services"),
         Flag.list("--log-opt", "options for the log driver"),
-        Flag.text("--rotate-join-token", "make a new join token for worker or manager").oneOf("worker", "manager"),
-        Flag.toggle("--rotate-unlock-key", "make a new unlock key"),
+        Flag.text("--rotate-join-token", "rotate the join token for worker or manager").oneOf("worker", "manager"),
+        Flag.toggle("--rotate-unlock-key", "rotate the unlock key"),
         Flag.toggle("--autolock", "lock managers with a key when they stop")));
     flags.addAll(LabelChanges.FLAGS);
     flags.addAll(RootRotation.FLAGS);
@@ -132,7 +132,7 @@ final class ClusterUpdate {
   private static final class ExternalAuthority {
 
     static final Flag FLAG = new Flag("--external-ca", "", Flag.Kind.TEXT, "",
-        "external CAs, in place of those listed: protocol=cfssl,url=https://...; may be repeated; 'none' to list none");
+        "replace the external CAs: protocol=cfssl,url=https://...; may be repeated; 'none' removes all");
 
     private static final String NONE = "none";
 
@@ -168,15 +168,15 @@ final class ClusterUpdate {
    */
   private static final class RootRotation {
 
-    private static final Flag ROTATE = Flag.toggle("--rotate-ca", "give the cluster a new root CA, made by the managers "
-        + "unless --ca-cert and --ca-key name one");
+    private static final Flag ROTATE =
+        Flag.toggle("--rotate-ca", "rotate the root CA; a new one is generated unless --ca-cert and --ca-key are given");
     private static final Flag CERTIFICATE =
         Flag.text("--ca-cert", "file of the root CA certificate to rotate to (PEM); the current one ends a rotation");
     private static final Flag KEY = Flag.text("--ca-key", "file of that CA's private key (PEM, not encrypted)");
-    private static final Flag ABORT = Flag.toggle("--abort-ca-rotation", "go back to the root CA the cluster has");
+    private static final Flag ABORT = Flag.toggle("--abort-ca-rotation", "abort the rotation and keep the current root CA");
     private static final Flag WAIT =
         Flag.toggle("--wait", "wait until all nodes have certificates of the new root CA, showing progress");
-    private static final Flag TIMEOUT = Flag.span("--timeout", "", "with --wait: give up after this long, not succeeding");
+    private static final Flag TIMEOUT = Flag.span("--timeout", "", "with --wait: fail after this duration");
     static final List<Flag> FLAGS = List.of(ROTATE, CERTIFICATE, KEY, ABORT, WAIT, TIMEOUT);
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
@@ -188,10 +188,10 @@ final class ClusterUpdate {
       boolean named = in.given(CERTIFICATE.name());
       if (in.on(ABORT.name())) {
         if (in.on(ROTATE.name()) || named) {
-          throw new UsageException("--abort-ca-rotation cannot go together with --rotate-ca or --ca-cert");
+          throw new UsageException("--abort-ca-rotation cannot be combined with --rotate-ca or --ca-cert");
         }
         if (!stored.getRootCa().hasRootRotation()) {
-          throw new CommandException("no root CA rotation is under way");
+          throw new CommandException("no root CA rotation is in progress");
         }
         spec.getCaConfigBuilder().setSigningCaCert(stored.getRootCa().getCaCert()).clearSigningCaKey()
             .setForceRotate(stored.getRootCa().getLastForcedRotation());

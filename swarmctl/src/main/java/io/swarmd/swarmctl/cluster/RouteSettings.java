@@ -15,14 +15,14 @@ import java.util.stream.Stream;
 /** The flags of {@code cluster update} for routes. An empty value restores the default. */
 final class RouteSettings {
 
-  private static final Flag URL = Flag.text("--acme-url", "directory of the CA for routes; empty for Let's Encrypt");
-  private static final Flag CA = Flag.text("--acme-ca", "file with the root that this CA's own HTTPS is checked against (PEM)");
-  private static final Flag EMAIL = Flag.text("--acme-email", "contact for a new account at that CA");
-  private static final Flag EAB = Flag.text("--acme-eab", "external account that the CA has given you: KEY-ID:KEY");
-  private static final Flag HOOK = Flag.text("--acme-dns-hook", "address that gets the DNS records for wildcard routes");
+  private static final Flag URL = Flag.text("--acme-url", "ACME directory URL for routes; empty for Let's Encrypt");
+  private static final Flag CA = Flag.text("--acme-ca", "root certificate file for verifying the ACME server (PEM)");
+  private static final Flag EMAIL = Flag.text("--acme-email", "contact email for a new ACME account");
+  private static final Flag EAB = Flag.text("--acme-eab", "ACME external account binding: KEY-ID:KEY");
+  private static final Flag HOOK = Flag.text("--acme-dns-hook", "URL that receives the DNS records for wildcard routes");
   private static final Flag PROXIES =
-      Flag.text("--trusted-proxies", "addresses or subnets whose X-Forwarded headers doors keep, separated by commas");
-  private static final Flag PORTS = Flag.text("--route-ports", "80,443", "the ports of routes for HTTP and HTTPS");
+      Flag.text("--trusted-proxies", "comma-separated addresses or subnets whose X-Forwarded headers are trusted");
+  private static final Flag PORTS = Flag.text("--route-ports", "80,443", "HTTP and HTTPS ports for routes");
   private static final Flag TRAEFIK = Flag.toggle("--traefik-labels", "also serve the Host rules in Traefik's labels");
 
   static final List<Flag> FLAGS = List.of(URL, CA, EMAIL, EAB, HOOK, PROXIES, PORTS, TRAEFIK);

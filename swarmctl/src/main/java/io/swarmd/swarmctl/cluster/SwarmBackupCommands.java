@@ -31,7 +31,7 @@ import java.util.Set;
 final class SwarmBackupCommands {
 
   private static final Flag NOW = Flag.toggle("--now",
-      "first make a backup on every manager and in every target, and wait for it");
+      "first create a backup on every manager and in every target, and wait for it");
   private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
   private static final Set<Status.Code> WITHOUT_LEADER = Set.of(Status.Code.UNAVAILABLE, Status.Code.UNKNOWN);
   private static final int LOOKS_WITHOUT_LEADER = 20;
@@ -47,12 +47,12 @@ final class SwarmBackupCommands {
   private SwarmBackupCommands() {}
 
   static Command list() {
-    return Command.of("backups", "List the backups of the swarm that managers make twice a day, or make one now", "",
+    return Command.of("backups", "List the automatic twice-daily swarm backups, or create one now", "",
         ArgumentRule.none("backups command takes no arguments"), BACKUPS.flags(NOW), SwarmBackupCommands::show);
   }
 
   static Command keys() {
-    return Command.of("backup-keys", "Show the keys that a restore needs, as lines for a shell", "[target name]",
+    return Command.of("backup-keys", "Print the keys needed for a restore as shell variables", "[target name]",
         ArgumentRule.most(1, "backup-keys command takes at most 1 argument"), List.of(), SwarmBackupCommands::showKeys);
   }
 
@@ -67,7 +67,7 @@ final class SwarmBackupCommands {
       SwarmBackupState state = state(in);
       in.warn(SwarmBackupRecord.problems(state, in.now()));
       if (state.getPlacesCount() == 0) {
-        in.err().println("No backup yet: the first is made 10 minutes after a leader begins, or by " + NOW.name() + ".");
+        in.err().println("No backup yet: the first is created 10 minutes after a leader is elected, or by " + NOW.name() + ".");
       } else if (!state.hasKeysShownAt()) {
         in.warn(List.of("nobody has the keys of these backups yet: keep what \"swarmctl cluster backup-keys\" prints"));
       }
@@ -75,7 +75,7 @@ final class SwarmBackupCommands {
           .flatMap(place -> place.getBackupsList().stream().map(backup -> new Row(place, backup))).toList();
     });
     if (failed) {
-      throw new CommandException("not every place has got the backup");
+      throw new CommandException("the backup did not reach every destination");
     }
   }
 

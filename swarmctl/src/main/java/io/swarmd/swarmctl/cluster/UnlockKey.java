@@ -14,7 +14,7 @@ import java.util.List;
 /** The key that managers need to start when autolock is enabled (control sheet, 18.5). */
 final class UnlockKey {
 
-  private static final Flag ROTATE = Flag.toggle("--rotate", "make a new one first");
+  private static final Flag ROTATE = Flag.toggle("--rotate", "rotate the key first");
   private static final Flag QUIET = Flag.toggle(Output.QUIET.name(), "-q", "show the key only");
 
   private UnlockKey() {}

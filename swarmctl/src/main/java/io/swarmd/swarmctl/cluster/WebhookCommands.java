@@ -31,7 +31,7 @@ import java.util.Optional;
 public final class WebhookCommands {
 
   private static final Flag URL = Flag.text("--url-file", "file with the URL; without it, the URL is read from standard input");
-  private static final Flag NAME = Flag.text("--name", "what messages call this swarm");
+  private static final Flag NAME = Flag.text("--name", "name of this swarm in alerts");
   private static final Flag CA = Flag.text("--ca", "file with the CA of the receiver, if the managers' machines do not trust it");
   /** More than managers accept. */
   private static final int MOST_BYTES = 16 << 10;
@@ -39,7 +39,7 @@ public final class WebhookCommands {
   private WebhookCommands() {}
 
   public static Group group() {
-    return Group.of("webhook", "A message when something needs a look", () -> List.of(
+    return Group.of("webhook", "Manage the alert webhook", () -> List.of(
         Command.of("set", "Send problems to a URL, which is read from standard input", "",
             ArgumentRule.none("the URL is a secret: give it on standard input, or by " + URL.name()), List.of(URL, NAME, CA),
             WebhookCommands::set),
@@ -47,7 +47,7 @@ public final class WebhookCommands {
             ArgumentRule.none("status command takes no arguments"), List.of(), WebhookCommands::status),
         Command.of("test", "Send a test message", "", ArgumentRule.none("test command takes no arguments"), List.of(),
             WebhookCommands::test),
-        Command.of("remove", "Send no more messages", "", ArgumentRule.none("remove command takes no arguments"), List.of(),
+        Command.of("remove", "Remove the webhook", "", ArgumentRule.none("remove command takes no arguments"), List.of(),
             in -> store(in, WebhookSettings.getDefaultInstance())).alias("rm")));
   }
 
@@ -92,7 +92,7 @@ public final class WebhookCommands {
 
   private static void test(Invocation in) {
     var _ = LeaderRelease.call(in, Need.WEBHOOK, () -> in.problems().testWebhook(TestWebhookRequest.getDefaultInstance()));
-    in.out().println("The receiver took the message.");
+    in.out().println("The receiver accepted the message.");
   }
 
   private static void status(Invocation in) {

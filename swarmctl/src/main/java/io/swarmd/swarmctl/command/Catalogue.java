@@ -13,12 +13,12 @@ public record Catalogue(String program, String summary, List<Flag> flags, List<E
     List<Section> sections, List<Command> hidden) {
 
   public static final List<Example> EXIT_CODES = List.of(
-      new Example("0", "done; also when help was asked for, or a group named without one of its commands"),
-      new Example("1", "of 'network check': a way does not carry packets"),
-      new Example("255", "not done: the line was wrong, no manager answered or it refused, or what was waited for did "
-          + "not come about; standard error begins with 'Error: '"),
+      new Example("0", "success; also for help, or a group given without a command"),
+      new Example("1", "'network check': a path does not carry packets"),
+      new Example("255",
+          "failed: invalid usage, manager unreachable, request rejected, or timeout; standard error begins with 'Error: '"),
       new Example("130", "interrupted from the keyboard"),
-      new Example("others", "of 'task exec': the exit code of the command in the task"));
+      new Example("others", "'task exec': the exit code of the command in the task"));
 
   /** Returns the path of the program itself. */
   public CommandPath top() {

@@ -11,13 +11,13 @@ public final class FailureReason {
 
   /** Advice for error texts without any. Managers of Docker use the same texts. */
   private static final Map<String, String> ADVICE = Map.of(
-      ReasonCode.OUT_OF_SEQUENCE.toString(), "somebody changed it at the same time; look at it again, then repeat your change",
-      "name conflicts with an existing object", "choose another name, or remove what has it",
+      ReasonCode.OUT_OF_SEQUENCE.toString(), "somebody changed it at the same time; inspect it again, then repeat your change",
+      "name conflicts with an existing object", "choose another name, or remove the existing object",
       "attempting to demote the last manager of the swarm", "promote another node first",
       "can't remove member from the raft: this would result in a loss of quorum", "start the managers that are down first",
       "renaming services is not supported", "create one with the new name, then remove this one",
       "raft: failed to process the request: node lost leader status",
-      "the leader changed; look whether it was done, and try again if not");
+      "the leader changed; check whether it was done, and try again if not");
 
   private FailureReason() {}
 
@@ -28,7 +28,7 @@ public final class FailureReason {
       return "the manager did not answer in time: it may be busy or without a leader, see 'health'";
     }
     if (code == Status.Code.UNAVAILABLE && begins(description, "io exception", "Network closed", "Channel shutdown")) {
-      return "the manager ended the connection: it may be stopping, see its log";
+      return "the manager closed the connection: it may be stopping, see its log";
     }
     if (code == Status.Code.UNIMPLEMENTED && begins(description, "Method not found", "unknown service", "unknown method")) {
       return "this manager cannot do that: it is of an earlier release, or a Docker Engine";

@@ -47,7 +47,7 @@ public final class Help {
     if (!place.ownFlags().isEmpty()) {
       blocks.add(block("Flags", flags(place.ownFlags())));
     }
-    blocks.add(block("Flags of every command", flags(Stream.concat(
+    blocks.add(block("Global flags", flags(Stream.concat(
         place.catalogue().flags().stream(), Stream.of(CommandPath.HELP)).toList())));
     if (place.path().isEmpty()) {
       blocks.add(block("Exit codes", aligned(Catalogue.EXIT_CODES.stream()

@@ -190,7 +190,7 @@ public final class Invocation {
 
   /** Says what is about to happen and asks whether to go on. */
   public boolean confirms(String warning) {
-    err().print(warning + " Go on? [y/N] ");
+    err().print(warning + " Continue? [y/N] ");
     err().flush();
     try {
       int answer = input().read();

@@ -23,7 +23,7 @@ public final class Output {
 
   /** The flag of commands that show one object. */
   public static final Flag FORMAT = Flag.text(
-      "--format", "table", "how to show it: table, json, or a template of the fields that json shows ({{.id}})")
+      "--format", "table", "output format: table, json, or a template over the JSON fields ({{.id}})")
       .oneOf("table", "json");
   public static final Flag QUIET = Flag.toggle("--quiet", "-q", "show ids only");
 

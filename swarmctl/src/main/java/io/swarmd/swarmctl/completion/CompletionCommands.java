@@ -46,14 +46,14 @@ import java.util.stream.Stream;
 public final class CompletionCommands {
 
   private static final String SUGGEST = "__complete";
-  private static final Flag NO_DESCRIPTIONS = Flag.toggle("--no-descriptions", "offer words only, not what they are for");
+  private static final Flag NO_DESCRIPTIONS = Flag.toggle("--no-descriptions", "disable completion descriptions");
   /** Timeout for managers that do not answer. */
   private static final int PATIENCE_SECONDS = 10;
 
   private CompletionCommands() {}
 
   public static Group group() {
-    return Group.of("completion", "Completion of commands, flags and names in your shell", () -> List.of(
+    return Group.of("completion", "Generate shell completion scripts", () -> List.of(
         script("bash"), script("fish"), script("powershell"), script("zsh")));
   }
 

@@ -323,7 +323,7 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
         return Status.fromCodeValue(Integer.parseInt(code.toString())).withDescription(message == null ? null
             : URLDecoder.decode(message.toString().replace("+", "%2B"), StandardCharsets.UTF_8));
       } catch (Http2Exception | IllegalArgumentException unreadable) {
-        return Status.INTERNAL.withDescription("the manager's answer cannot be read").withCause(unreadable);
+        return Status.INTERNAL.withDescription("the manager's response cannot be read").withCause(unreadable);
       }
     }
 

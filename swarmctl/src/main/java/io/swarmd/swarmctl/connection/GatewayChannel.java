@@ -190,7 +190,7 @@ final class GatewayChannel extends Channel {
         return end.isDone() ? Status.CANCELLED : isUnary() ? unary(connection) : streams(connection);
       } catch (IOException broken) {
         boolean refused = broken instanceof SSLException && String.valueOf(broken.getMessage()).contains("cert");
-        throw new IOException(endpoint.host() + " ended the connection: " + (refused ? endpoint.loginAdvice()
+        throw new IOException(endpoint.host() + " closed the connection: " + (refused ? endpoint.loginAdvice()
             : broken instanceof EOFException ? "it may be stopping, or your rights have changed" : OutboundClient.reason(broken)),
             broken);
       }

@@ -84,7 +84,7 @@ public final class DependencyCommands<T extends Message> {
 
   /** Commands for objects of kinds that extensions define. */
   public static Group resources() {
-    return new DependencyCommands<>(new ResourceKind()).group("Management of resources, the objects of extensions");
+    return new DependencyCommands<>(new ResourceKind()).group("Manage extension resources");
   }
 
   private Group group(String summary) {
@@ -191,7 +191,7 @@ public final class DependencyCommands<T extends Message> {
   private record SecretKind() implements Kind<Secret> {
 
     private static final Flag DRIVER =
-        new Flag("--driver", "-d", Flag.Kind.TEXT, "", "driver that supplies the data, in place of a file");
+        new Flag("--driver", "-d", Flag.Kind.TEXT, "", "driver that supplies the data instead of a file");
 
     @Override
     public String name() {
@@ -343,7 +343,7 @@ public final class DependencyCommands<T extends Message> {
   private record ResourceKind() implements Kind<Resource> {
 
     private static final Flag KIND = Flag.text("--kind", "the extension it belongs to, by name");
-    private static final Flag TYPE = Flag.text("--type-url", "what the payload is, for those who read it");
+    private static final Flag TYPE = Flag.text("--type-url", "type URL of the payload");
 
     @Override
     public String name() {

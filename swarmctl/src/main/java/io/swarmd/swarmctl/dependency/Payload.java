@@ -21,7 +21,7 @@ final class Payload {
   private static final String STANDARD_INPUT = "-";
   static final Flag FILE = new Flag("--file", "-f", Flag.Kind.TEXT, "", "file with the data; - is standard input");
   static final Flag TEMPLATING =
-      Flag.text("--template-driver", "driver that fills the data in for each task, as a template (golang)");
+      Flag.text("--template-driver", "template driver that renders the data for each task (golang)");
 
   private Payload() {}
 

@@ -90,12 +90,12 @@ public final class RegistryImages {
     try {
       JsonFormat.parser().merge(body.isBlank() ? "{}" : body, json);
     } catch (InvalidProtocolBufferException malformed) {
-      throw new UnknownImageException("the Engine's answer cannot be read");
+      throw new UnknownImageException("the Engine's response cannot be read");
     }
     String digest = DockerContext.text(field(json.build(), "Descriptor"), "digest");
     if (digest.isEmpty()) {
       String reason = DockerContext.text(json.build(), "message");
-      throw new UnknownImageException(reason.isEmpty() ? "the Engine does not say it" : reason);
+      throw new UnknownImageException(reason.isEmpty() ? "the Engine did not report it" : reason);
     }
     List<Value> platforms = json.getFieldsOrDefault("Platforms", Value.getDefaultInstance()).getListValue().getValuesList();
     return new RegistryImage(digest, platforms.stream().map(Value::getStructValue).map(platform -> Platform.newBuilder()

@@ -20,14 +20,14 @@ import java.util.List;
 /** The commands for extensions. Managers find extensions only by id, and cannot list them. */
 public final class ExtensionCommands {
 
-  private static final Flag DESCRIPTION = Flag.text("--description", "what its resources are");
+  private static final Flag DESCRIPTION = Flag.text("--description", "description of the extension");
 
   private ExtensionCommands() {}
 
   public static Group group() {
     String name = "create command takes a unique name for the kind of resources";
-    return Group.of("extension", "Management of extensions, which are kinds of resources", () -> List.of(
-        Command.of("create", "Register a kind of resources", "<name>", ArgumentRule.one(name, name),
+    return Group.of("extension", "Manage extensions (custom resource kinds)", () -> List.of(
+        Command.of("create", "Register a resource kind", "<name>", ArgumentRule.one(name, name),
             List.of(DESCRIPTION, NewLabels.FLAG), ExtensionCommands::create),
         Command.of("inspect", "Inspect extensions", "<extension ID>...", ArgumentRule.some("extension ID missing"),
             List.of(Output.FORMAT), in -> Output.each(in, id -> inspect(in, id))),

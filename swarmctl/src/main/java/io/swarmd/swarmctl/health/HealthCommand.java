@@ -17,7 +17,7 @@ public final class HealthCommand {
   private HealthCommand() {}
 
   public static Command command() {
-    return Command.of("health", "Check whether the manager serves", "[service]",
+    return Command.of("health", "Check the manager's health", "[service]",
         ArgumentRule.most(1, "health command takes at most 1 argument"), List.of(),
         HealthCommand::show);
   }

@@ -24,8 +24,8 @@ import java.util.function.Predicate;
 public final class ImageCommands {
 
   private static final Flag NODE = Flag.text("--node", "show only the images of this node, by name or ID");
-  private static final Flag FORCE = Flag.toggle("--force", "-f", "do not ask first");
-  private static final Flag DRY_RUN = Flag.toggle("--dry-run", "only say what would be removed");
+  private static final Flag FORCE = Flag.toggle("--force", "-f", "do not prompt for confirmation");
+  private static final Flag DRY_RUN = Flag.toggle("--dry-run", "only show what would be removed");
   private static final int SHORT_ID = 12;
 
   private record Row(NodeImages node, StoredImage image) {}
@@ -53,12 +53,12 @@ public final class ImageCommands {
   private ImageCommands() {}
 
   public static Group group() {
-    return Group.of("image", "Images on all nodes", () -> List.of(
+    return Group.of("image", "Manage images on all nodes", () -> List.of(
         Command.of("ls", "List the images that each node has", "", ArgumentRule.none("ls command takes no arguments"),
             IMAGES.flags(NODE), ImageCommands::list),
-        Command.of("prune", "Remove images from all nodes that no service needs, neither as it is nor after a rollback", "",
+        Command.of("prune", "Remove images that no service or rollback needs from all nodes", "",
             ArgumentRule.none("prune command takes no arguments"), List.of(FORCE, DRY_RUN), ImageCommands::prune),
-        Command.of("pruned", "List the images that went by themselves from nodes with nearly full disks", "",
+        Command.of("pruned", "List images removed automatically from nodes with nearly full disks", "",
             ArgumentRule.none("pruned command takes no arguments"), PRUNED.flags(),
             in -> PRUNED.show(in, () -> in.images().listPruned(ListPrunedRequest.getDefaultInstance()).getImagesList()))));
   }

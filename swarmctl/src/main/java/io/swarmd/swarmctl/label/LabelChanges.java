@@ -12,8 +12,8 @@ import java.util.Map;
 public final class LabelChanges {
 
   private static final Flag ADD =
-      Flag.text("--label-add", "a label to add or to change (key=value); may be given several times");
-  private static final Flag REMOVE = Flag.text("--label-rm", "a label to take away; may be given several times");
+      Flag.text("--label-add", "add or update a label (key=value); may be repeated");
+  private static final Flag REMOVE = Flag.text("--label-rm", "remove a label; may be repeated");
 
   public static final List<Flag> FLAGS = List.of(ADD, REMOVE);
 

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 public final class Filters<Q, R> {
 
-  private static final Flag FLAG = new Flag("--filter", "-f", Flag.Kind.TEXT, "", "show only what matches (key=value)");
+  private static final Flag FLAG = new Flag("--filter", "-f", Flag.Kind.TEXT, "", "filter the output (key=value)");
 
   private final Map<String, BiConsumer<Q, String>> asked;
   private final Map<String, Function<String, Predicate<R>>> applied;

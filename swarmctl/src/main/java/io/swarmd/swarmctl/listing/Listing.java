@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  */
 public final class Listing<R> {
 
-  private static final Flag WATCH = Flag.toggle("--watch", "go on, and show again what changes");
+  private static final Flag WATCH = Flag.toggle("--watch", "keep running and show changes");
 
   private final int padding;
   private final Function<R, String> id;
@@ -97,7 +97,7 @@ public final class Listing<R> {
   /** Returns the command's own flags, and then those of all lists. */
   public List<Flag> flags(Flag... own) {
     return Stream.concat(Stream.of(own), Stream.of(Output.QUIET, Flag.text(Output.FORMAT.name(), OutputFormat.TABLE,
-        "how to show it: table, wide, json, or a template of " + fields()).oneOf(OutputFormat.TABLE, "wide", "json"), WATCH))
+        "output format: table, wide, json, or a template of " + fields()).oneOf(OutputFormat.TABLE, "wide", "json"), WATCH))
             .toList();
   }
 

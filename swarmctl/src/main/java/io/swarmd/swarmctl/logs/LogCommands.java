@@ -28,18 +28,18 @@ public final class LogCommands {
 
   /** An argument is a service, or else a task. */
   public static Command ofServices() {
-    return Command.of("logs", "Show the output of services", "<service ID>...",
+    return Command.of("logs", "Fetch the logs of services", "<service ID>...",
         ArgumentRule.some("missing service IDs"), WITH_PAST, LogCommands::services).alias("log");
   }
 
   public static Command ofTasks() {
-    return Command.of("logs", "Show the output of tasks", "<task ID>...", ArgumentRule.some("task ID missing"),
+    return Command.of("logs", "Fetch the logs of tasks", "<task ID>...", ArgumentRule.some("task ID missing"),
         ReadingOptions.ALL, LogCommands::tasks).alias("log");
   }
 
   /** @param present returns the services of a stack, and throws if there are none */
   public static Command ofStacks(BiFunction<Invocation, String, List<Service>> present) {
-    return Command.of("logs", "Show the output of all services of a stack", "<stack>",
+    return Command.of("logs", "Fetch the logs of all services of a stack", "<stack>",
         ArgumentRule.one("stack missing", "logs command takes exactly 1 argument"), WITH_PAST, in -> stack(in, present))
         .alias("log");
   }

@@ -70,7 +70,7 @@ final class LogReader {
     lastSign = in.nanos();
     Status end = read(options);
     while (isInterruption(end) && in.nanos() - lastSign < RECONNECT_TIMEOUT.toNanos()) {
-      in.err().println("swarmctl: the lines stop for now: " + FailureReason.of(end) + "; trying again");
+      in.err().println("swarmctl: log stream interrupted: " + FailureReason.of(end) + "; trying again");
       in.sleep(PAUSE);
       end = read(receivedLines.resume(options, begun, in.now()));
     }

@@ -14,19 +14,19 @@ import java.util.Optional;
 /** The flags of the log commands, as docker has them (control sheet, 18.2). */
 final class ReadingOptions {
 
-  static final Flag FOLLOW = Flag.toggle("--follow", "-f", "go on showing what comes");
-  static final Flag TAIL = Flag.text("--tail", "all", "show only so many lines of each task, counted from the last");
+  static final Flag FOLLOW = Flag.toggle("--follow", "-f", "follow log output");
+  static final Flag TAIL = Flag.text("--tail", "all", "number of lines to show from the end of each task's log");
   static final Flag SINCE =
-      Flag.text("--since", "show only what was written since a time (2026-11-21T03:12:00Z) or for a span (42m)");
-  static final Flag TIMESTAMPS = Flag.toggle("--timestamps", "-t", "show when each line was written");
-  static final Flag DETAILS = Flag.toggle("--details", "show what the log driver adds to each line");
+      Flag.text("--since", "show logs since a timestamp (2026-11-21T03:12:00Z) or relative time (42m)");
+  static final Flag TIMESTAMPS = Flag.toggle("--timestamps", "-t", "show timestamps");
+  static final Flag DETAILS = Flag.toggle("--details", "show extra details from the log driver");
   static final Flag RAW = Flag.toggle("--raw", "do not show which task wrote a line");
   static final Flag TASK_IDS = Flag.toggle("--task-ids", "show the ids of tasks");
-  static final Flag NO_TASK_IDS = Flag.toggle("--no-task-ids", "do not show the ids of tasks, as is the default");
-  static final Flag NO_TRUNC = Flag.toggle("--no-trunc", "show the ids of tasks, and whole");
+  static final Flag NO_TASK_IDS = Flag.toggle("--no-task-ids", "do not show task ids (the default)");
+  static final Flag NO_TRUNC = Flag.toggle("--no-trunc", "show task ids without truncation");
   static final Flag FORMAT =
-      Flag.text(Output.FORMAT.name(), "table", "how to show it: table, or json for one object on each line");
-  static final Flag PAST = Flag.toggle("--past", "also show what nodes saved of removed tasks and services, for 7 days");
+      Flag.text(Output.FORMAT.name(), "table", "output format: table, or json (one object per line)");
+  static final Flag PAST = Flag.toggle("--past", "include logs of removed tasks and services, which nodes keep for 7 days");
   static final List<Flag> ALL =
       List.of(FOLLOW, TAIL, SINCE, TIMESTAMPS, DETAILS, RAW, TASK_IDS, NO_TASK_IDS, NO_TRUNC, FORMAT);
 
@@ -63,7 +63,7 @@ final class ReadingOptions {
       return Optional.empty();
     }
     return Optional.of(Moments.parse(text, in.now()).orElseThrow(
-        () -> wrong(SINCE, text, "must be a time like 2026-11-21T03:12:00Z, seconds since 1970, or a span like 42m")));
+        () -> wrong(SINCE, text, "must be a time like 2026-11-21T03:12:00Z, seconds since 1970, or a duration like 42m")));
   }
 
   private static UsageException wrong(Flag flag, String value, String fault) {

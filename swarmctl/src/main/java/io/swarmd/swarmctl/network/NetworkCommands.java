@@ -110,16 +110,16 @@ public final class NetworkCommands {
           Flag.text("--driver", "the network driver").shorthand("-d"),
           Flag.list("--opts", "options for the driver (key=value)").shorthand("-o"),
           NewLabels.FLAG,
-          Flag.toggle("--attachable", "let containers join that are no tasks of services"),
-          Flag.toggle("--internal", "give no way out of the network"),
-          Flag.toggle("--ingress", "make it the network that published ports are reached by"),
-          Flag.toggle("--ipv6", "give out IPv6 addresses too"),
-          Flag.text("--config-from", "a network on each node whose settings are taken"),
-          Flag.text("--ipam-driver", "the driver that gives out addresses"),
-          Flag.list("--ipam-opt", "options for that driver (key=value)"),
+          Flag.toggle("--attachable", "allow standalone containers to attach"),
+          Flag.toggle("--internal", "restrict external access"),
+          Flag.toggle("--ingress", "create the routing-mesh network for published ports"),
+          Flag.toggle("--ipv6", "enable IPv6"),
+          Flag.text("--config-from", "node-local network from which to copy the configuration"),
+          Flag.text("--ipam-driver", "IP address management driver"),
+          Flag.list("--ipam-opt", "IPAM driver options (key=value)"),
           Flag.list("--subnet", "subnets in CIDR form"),
           Flag.list("--gateway", "a gateway in each subnet"),
-          Flag.list("--ip-range", "the part of each subnet that addresses come from")), NetworkCreation::create);
+          Flag.list("--ip-range", "range of each subnet from which addresses are allocated")), NetworkCreation::create);
     }
 
     private static void create(Invocation in) {
@@ -190,7 +190,7 @@ public final class NetworkCommands {
 
     private static void refuseLeftOver(String flag, List<String> texts) {
       if (!texts.isEmpty()) {
-        throw new UsageException(flag + " " + texts.getFirst() + " lies in none of the subnets");
+        throw new UsageException(flag + " " + texts.getFirst() + " is in none of the subnets");
       }
     }
   }
@@ -198,7 +198,7 @@ public final class NetworkCommands {
   /** Removes unused networks. Managers refuse to remove networks in use, so a race cannot remove one. */
   private static final class NetworkPrune {
 
-    private static final Flag FORCE = Flag.toggle("--force", "-f", "do not ask first");
+    private static final Flag FORCE = Flag.toggle("--force", "-f", "do not prompt for confirmation");
     private static final Filters<ListNetworksRequest.Filters.Builder, Network> FILTERS =
         Filters.<ListNetworksRequest.Filters.Builder, Network>none()
             .askLabel("label", ListNetworksRequest.Filters.Builder::putLabels);
@@ -206,7 +206,7 @@ public final class NetworkCommands {
     private NetworkPrune() {}
 
     static Command command() {
-      return Command.of("prune", "Remove all networks that nothing uses", "",
+      return Command.of("prune", "Remove all unused networks", "",
           ArgumentRule.none("prune command takes no arguments"), List.of(FORCE, FILTERS.flag().shorthand("")),
           NetworkPrune::prune);
     }

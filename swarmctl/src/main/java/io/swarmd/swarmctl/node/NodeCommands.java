@@ -58,8 +58,8 @@ import java.util.stream.Collectors;
 /** The commands for nodes (control sheet, 18.1). */
 public final class NodeCommands {
 
-  private static final Flag ALL = Flag.toggle("--all", "-a", "show all tasks, also those that are to run no more");
-  private static final Flag FORCE = Flag.toggle("--force", "-f", "remove the node also when it is not down");
+  private static final Flag ALL = Flag.toggle("--all", "-a", "show all tasks, including stopped ones");
+  private static final Flag FORCE = Flag.toggle("--force", "-f", "remove the node even if it is not down");
 
   private NodeCommands() {}
 
@@ -162,11 +162,11 @@ public final class NodeCommands {
   /** The commands that update a node's spec (control sheet, 18.1). They print nothing on success. */
   private static final class NodeChanges {
 
-    private static final Flag LABEL = Flag.list("--label", "the node's labels (key=value), in place of all it has");
+    private static final Flag LABEL = Flag.list("--label", "node labels (key=value); replaces all");
     private static final Flag AVAILABILITY =
-        Flag.text("--availability", "whether the node takes tasks: active, pause (no new ones) or drain (none)")
+        Flag.text("--availability", "availability of the node: active, pause (no new tasks) or drain (no tasks)")
             .oneOf("active", "pause", "drain");
-    private static final Flag ROLE = Flag.text("--role", "what the node is to be: worker or manager")
+    private static final Flag ROLE = Flag.text("--role", "role of the node: worker or manager")
         .oneOf("worker", "manager");
 
     private NodeChanges() {}

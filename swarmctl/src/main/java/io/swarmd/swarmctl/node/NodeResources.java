@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 final class NodeResources {
 
   static final Flag RESOURCES =
-      Flag.toggle("--resources", "show what tasks have reserved, and which tasks are refused");
+      Flag.toggle("--resources", "show reserved resources and rejected tasks");
 
   private static final long SECONDS = 10;
 
@@ -56,7 +56,7 @@ final class NodeResources {
       return ask(in, List.of(node)).stream().findFirst();
     } catch (StatusRuntimeException unanswered) {
       if (unanswered.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-        in.err().println("what the node has left is not known: " + FailureReason.of(unanswered.getStatus()));
+        in.err().println("the node's free resources are unknown: " + FailureReason.of(unanswered.getStatus()));
       }
       return Optional.empty();
     }

@@ -25,12 +25,13 @@ import java.util.Optional;
 /** Runs a command in a task, with the flags of {@code docker exec} (docs/reference/dispatch/connections.md, section 12). */
 public final class ExecCommand {
 
-  private static final Flag INTERACTIVE = Flag.toggle("--interactive", "-i", "pass on what is typed or piped in");
-  private static final Flag TTY = Flag.toggle("--tty", "-t", "run it on a terminal");
+  private static final Flag INTERACTIVE = Flag.toggle("--interactive", "-i", "keep standard input open");
+  private static final Flag TTY = Flag.toggle("--tty", "-t", "allocate a pseudo-TTY");
   private static final Flag ENV =
-      Flag.text("--env", "set a variable (NAME=VALUE, or NAME for its value here); may be repeated").shorthand("-e");
-  private static final Flag USER = Flag.text("--user", "as which user (NAME or UID, with :GROUP or without)").shorthand("-u");
-  private static final Flag WORKDIR = Flag.text("--workdir", "in which directory").shorthand("-w");
+      Flag.text("--env", "set an environment variable (NAME=VALUE, or NAME for its local value); may be repeated")
+      .shorthand("-e");
+  private static final Flag USER = Flag.text("--user", "user to run as (NAME or UID, optionally with :GROUP)").shorthand("-u");
+  private static final Flag WORKDIR = Flag.text("--workdir", "working directory").shorthand("-w");
   static final List<Flag> FLAGS = List.of(INTERACTIVE, TTY, ENV, USER, WORKDIR);
   private static final ArgumentRule TASK_AND_COMMAND = arguments -> {
     if (arguments.size() < 2) {
@@ -61,7 +62,7 @@ public final class ExecCommand {
   /** What the flags say; a command without words. */
   static TaskCommand.Builder settings(Invocation in) {
     if (isTyped(in) && !in.typesOnTerminal()) {
-      throw new CommandException("the input is no terminal: leave out --tty");
+      throw new CommandException("the input is not a terminal: omit --tty");
     }
     TaskCommand.Builder command = TaskCommand.newBuilder().setInput(in.on(INTERACTIVE.name())).setTerminal(in.on(TTY.name()))
         .setUser(in.text(USER.name())).setDirectory(in.text(WORKDIR.name()));
@@ -137,7 +138,7 @@ public final class ExecCommand {
 
     static OwnTerminal handOver() {
       OwnTerminal terminal = new OwnTerminal(
-          stty("-g").orElseThrow(() -> new CommandException("the terminal cannot be set: this takes the program stty")));
+          stty("-g").orElseThrow(() -> new CommandException("cannot configure the terminal: stty is required")));
       stty("raw", "-echo");
       return terminal;
     }

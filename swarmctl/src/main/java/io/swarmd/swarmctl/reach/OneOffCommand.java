@@ -39,7 +39,7 @@ import java.util.List;
  */
 public final class OneOffCommand {
 
-  private static final Flag ENTRYPOINT = Flag.text("--entrypoint", "in place of the entrypoint of the service; \"\" for none");
+  private static final Flag ENTRYPOINT = Flag.text("--entrypoint", "override the service's entrypoint; \"\" for none");
   public static final List<Flag> FLAGS = Flag.together(ExecCommand.FLAGS, List.of(ENTRYPOINT));
   private static final Duration PAUSE = Duration.ofMillis(100);
   /** Some reasons to wait pass, as that the last command still has its share of a quota. */
@@ -149,7 +149,7 @@ public final class OneOffCommand {
   private static void refuseToWait(Task task, Duration waited) {
     String reason = task.getStatus().getErr();
     if (TaskStates.observed(task) >= TaskState.RUNNING_VALUE || !TaskStates.wanted(task)) {
-      throw new CommandException("the command did not start: " + (reason.isEmpty() ? "its task was ended" : reason));
+      throw new CommandException("the command did not start: " + (reason.isEmpty() ? "its task was stopped" : reason));
     }
     if (TaskStates.unassigned(task) && waited.compareTo(reason.isEmpty() ? OneOff.PATIENCE : WITH_REASON) > 0) {
       throw new CommandException("the command did not start: " + (reason.isEmpty() ? "it got no node" : reason));

@@ -130,7 +130,7 @@ record OneOffPlace(Invocation in, Service service, String place) {
         .forEach(copy -> nodes.put(copy.getNodeId(), copy.getNodeName()));
     if (nodes.size() > 1) {
       throw new CommandException("several nodes have " + String.join(", ", names) + " ("
-          + String.join(", ", new TreeSet<>(nodes.values())) + "): say which one counts by 'swarmctl volume home'");
+          + String.join(", ", new TreeSet<>(nodes.values())) + "): choose one with 'swarmctl volume home'");
     }
     if (nodes.isEmpty() && !names.isEmpty()) {
       in.warn(List.of("no node shows " + String.join(", ", names) + ": the command may get empty volumes"));

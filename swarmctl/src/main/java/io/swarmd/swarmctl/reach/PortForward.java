@@ -38,7 +38,7 @@ public final class PortForward {
     static Ports parse(String text) {
       String[] numbers = text.split(":", -1);
       if (numbers.length > 2) {
-        throw new UsageException("\"" + text + "\" is no port: it is written as 80, or as 8080:80 for another one here");
+        throw new UsageException("\"" + text + "\" is not a valid port: write 80, or 8080:80 for a different local port");
       }
       return new Ports(number(text, numbers[0], 0), number(text, numbers[numbers.length - 1], 1));
     }
@@ -47,7 +47,7 @@ public final class PortForward {
       if (number.matches("\\d{1,5}") && Integer.parseInt(number) >= least && Integer.parseInt(number) <= MAX) {
         return Integer.parseInt(number);
       }
-      throw new UsageException("\"" + text + "\" is no port: numbers go from 1 to " + MAX);
+      throw new UsageException("\"" + text + "\" is not a valid port: must be from 1 to " + MAX);
     }
   }
 
@@ -60,7 +60,7 @@ public final class PortForward {
   }
 
   public static Command command() {
-    return Command.of("port-forward", "Reach a port of a task from this machine", "<task> [<local port>:]<port>...",
+    return Command.of("port-forward", "Forward local ports to a task", "<task> [<local port>:]<port>...",
         TASK_AND_PORTS, List.of(), PortForward::run);
   }
 
@@ -97,7 +97,7 @@ public final class PortForward {
       return socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     } catch (IOException taken) {
       socket.close();
-      throw new IOException("port " + port + " of this machine cannot be had: " + taken.getMessage(), taken);
+      throw new IOException("port " + port + " of this machine is not available: " + taken.getMessage(), taken);
     }
   }
 

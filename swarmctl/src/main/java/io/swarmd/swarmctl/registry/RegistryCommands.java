@@ -36,7 +36,7 @@ import java.util.Optional;
  */
 public final class RegistryCommands {
 
-  private static final Flag USER = Flag.text("--username", "user name; without it, the login of the docker command line is taken")
+  private static final Flag USER = Flag.text("--username", "user name; defaults to the docker CLI's login")
       .shorthand("-u");
   private static final Flag PASSWORD = Flag.toggle("--password-stdin", "read the password or token from standard input");
   private static final String PREFIX = "registry-";
@@ -50,8 +50,8 @@ public final class RegistryCommands {
   private RegistryCommands() {}
 
   public static Group group() {
-    return Group.of("registry", "Logins for image registries that all nodes use", () -> List.of(
-        Command.of("login", "Save a login; tasks that start later use it, and none restarts", "[registry]",
+    return Group.of("registry", "Manage registry logins for all nodes", () -> List.of(
+        Command.of("login", "Save a login for new tasks, without restarting any", "[registry]",
             ArgumentRule.most(1, "login command takes at most 1 argument"), List.of(USER, PASSWORD), RegistryCommands::login),
         Command.of("ls", "List the registries that have a login", "", ArgumentRule.none("ls command takes no arguments"),
             LOGINS.flags(), in -> LOGINS.show(in, () -> logins(in))),
@@ -106,7 +106,7 @@ public final class RegistryCommands {
   private static String password(Invocation in) {
     if (!in.on(PASSWORD.name())) {
       Console terminal = Optional.ofNullable(System.console()).filter(console -> in.typesOnTerminal() && console.isTerminal())
-          .orElseThrow(() -> new UsageException("nobody can type a password here: use " + PASSWORD.name()));
+          .orElseThrow(() -> new UsageException("cannot prompt for a password here: use " + PASSWORD.name()));
       return new String(terminal.readPassword("Password: "));
     }
     try {

@@ -50,10 +50,10 @@ public final class RouteCommands {
   private RouteCommands() {}
 
   public static Group group() {
-    return Group.of("route", "Host names that lead to services", () -> List.of(
-        Command.of("ls", "List routes, and say why one does not work", "", ArgumentRule.none("ls command takes no arguments"),
+    return Group.of("route", "Manage routes from host names to services", () -> List.of(
+        Command.of("ls", "List routes and their problems", "", ArgumentRule.none("ls command takes no arguments"),
             ROUTES.flags(), in -> ROUTES.show(in, () -> list(in).getRoutesList(), routes -> explain(in, routes))),
-        Command.of("retry", "Order the certificates of hosts now, without waiting for the next try", "<host>...",
+        Command.of("retry", "Retry the certificate orders of hosts now", "<host>...",
             ArgumentRule.some("host missing"), List.of(), in -> in.forEachArgument(host -> retry(in, host))),
         Command.of("ca", "Print the certificate of the CA that signs local names", "",
             ArgumentRule.none("ca command takes no arguments"), List.of(), RouteCommands::printAuthority),
@@ -100,7 +100,7 @@ public final class RouteCommands {
   private static void printAuthority(Invocation in) {
     String pem = list(in).getLocalCa();
     if (pem.isEmpty()) {
-      throw new CommandException("the swarm makes this CA with its first route that has TLS");
+      throw new CommandException("the swarm creates this CA with its first route that has TLS");
     }
     in.out().print(pem);
   }

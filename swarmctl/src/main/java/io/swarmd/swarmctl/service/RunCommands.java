@@ -30,27 +30,27 @@ final class RunCommands {
   private RunCommands() {}
 
   static Command stop() {
-    return command("stop", "End all tasks of services until they are started again", (service, spec) ->
+    return command("stop", "Stop all tasks of services until they are started again", (service, spec) ->
         spec.getAnnotationsBuilder().putLabels(ServiceOption.STOPPED.label(), "true"));
   }
 
   static Command start() {
-    return command("start", "Start services that were stopped, with the tasks and the version they should have now",
+    return command("start", "Start stopped services with their current spec",
         (service, spec) -> spec.getAnnotationsBuilder().removeLabels(ServiceOption.STOPPED.label()));
   }
 
   static Command restart() {
-    return command("restart", "Replace all tasks of services, as their update settings say", (service, spec) -> {
+    return command("restart", "Replace all tasks of services according to their update settings", (service, spec) -> {
       refuseStopped(service);
       if (runs(service)) {
-        throw new CommandException("service " + name(service) + " ends by itself: 'service run' runs it again");
+        throw new CommandException("service " + name(service) + " runs to completion: 'service run' runs it again");
       }
       force(spec);
     });
   }
 
   static Command run() {
-    return Command.of("run", "Run jobs, and services with a schedule, now; or one command with the settings of a service",
+    return Command.of("run", "Run jobs or scheduled services now, or a one-off command with a service's settings",
         "<service ID>... | <service ID>[.<slot>] -- <command> [<argument>...]", ArgumentRule.some("service ID missing"),
         Flag.together(WAITING, OneOffCommand.FLAGS), in -> {
           if (in.argumentsBeforeDashes().isEmpty()) {
@@ -73,20 +73,20 @@ final class RunCommands {
     change(in, (service, spec) -> {
       refuseStopped(service);
       if (!runs(service)) {
-        throw new CommandException("service " + name(service) + " is no job and has no schedule: 'service restart' replaces its "
-            + "tasks, and 'service run " + name(service) + " -- COMMAND' runs a command");
+        throw new CommandException("service " + name(service) + " is not a job and has no schedule: 'service restart' replaces "
+            + "its tasks, and 'service run " + name(service) + " -- COMMAND' runs a command");
       }
       boolean waits = Schedule.of(service.getSpec().getAnnotations()).filter(schedule -> !schedule.replaces()).isPresent();
       if (waits && Statuses.of(in, List.of(service)).get(service.getId()).getRunningTasks() > 0) {
         throw new CommandException("service " + name(service) + " still runs; the label " + Schedule.OVERLAP
-            + "=replace lets a new run end the one before");
+            + "=replace lets a new run stop the previous one");
       }
       force(spec);
     });
   }
 
   static Command promote() {
-    return command("promote", "Go on with a version that waits as canaries, or as the next set of tasks", (service, spec) -> {
+    return command("promote", "Promote a canary or blue-green version", (service, spec) -> {
       if (!service.getRollout().hasTrial()) {
         throw new CommandException("no version of service " + name(service) + " waits for its promotion");
       }

@@ -63,7 +63,7 @@ import java.util.stream.Collectors;
 /** The commands for services (control sheet, 18.2). */
 public final class ServiceCommands {
 
-  private static final Flag ALL = Flag.toggle("--all", "-a", "show all tasks, also those that are to run no more");
+  private static final Flag ALL = Flag.toggle("--all", "-a", "show all tasks, including stopped ones");
 
   private ServiceCommands() {}
 
@@ -164,7 +164,7 @@ public final class ServiceCommands {
     }
 
     static Command status() {
-      return Command.of("status", "Show how many tasks of services run, and how their updates go", "[<service ID>...]",
+      return Command.of("status", "Show the replica counts and update status of services", "[<service ID>...]",
           any -> {}, STANDINGS.flags(FILTERS.flag()), in -> STANDINGS.show(in, () -> rows(in, named(in)),
               rows -> {
                 List<Service> services = rows.stream().map(Row::service).toList();
@@ -270,10 +270,10 @@ public final class ServiceCommands {
   /** Updates, rolls back and scales services (control sheet, 18.2). */
   private static final class ServiceChanges {
 
-    private static final Flag FORCE = Flag.toggle("--force", "replace all tasks also when nothing changed");
+    private static final Flag FORCE = Flag.toggle("--force", "replace all tasks even if nothing changed");
     private static final Flag ROLLBACK =
-        Flag.toggle("--rollback", "go back to the spec before the last update, as 'service rollback' does");
-    private static final Flag TO = Flag.unsigned("--to", "the one before", "go back to this version of 'service history'");
+        Flag.toggle("--rollback", "roll back to the previous spec, like 'service rollback'");
+    private static final Flag TO = Flag.unsigned("--to", "the one before", "roll back to this version from 'service history'");
 
     private ServiceChanges() {}
 
@@ -285,14 +285,14 @@ public final class ServiceCommands {
     }
 
     static Command rollback() {
-      return Command.of("rollback", "Go back to the spec before the last update", "<service ID>",
+      return Command.of("rollback", "Roll back to the previous spec", "<service ID>",
           ArgumentRule.one("service ID missing", "rollback command takes exactly 1 argument"),
           Flag.together(List.of(TO), Progress.FLAGS, List.of(Progress.QUIET)),
           in -> rollback(in, Objects.service(in.control(), in.argument())));
     }
 
     static Command scale() {
-      return Command.of("scale", "Change how many tasks services have", "<service ID>=<replicas>...",
+      return Command.of("scale", "Scale services", "<service ID>=<replicas>...",
           ArgumentRule.some("service ID missing"), Progress.FLAGS, ServiceChanges::scale);
     }
 

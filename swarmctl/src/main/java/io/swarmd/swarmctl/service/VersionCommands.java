@@ -54,7 +54,7 @@ public final class VersionCommands {
   private VersionCommands() {}
 
   static Command history() {
-    return Command.of("history", "Show the versions of a service, and how their updates ended", "<service ID>",
+    return Command.of("history", "Show the versions of a service and their update results", "<service ID>",
         ArgumentRule.one("service ID missing", "history command takes exactly 1 argument"), VERSIONS.flags(),
         in -> VERSIONS.show(in, () -> rows(in)));
   }

@@ -49,7 +49,7 @@ record ImageBuild(Project project, Service service, Build build, UnaryOperator<S
       object.environment().ifPresent(variable -> object.content().ifPresent(value -> variables.put(variable, value)));
     });
     if (!docker.show(command, build.dockerfileInline().orElse(""), variables)) {
-      throw new CommandException(problem("cannot be built: docker says why above" + service.image().map(image ->
+      throw new CommandException(problem("cannot be built: see docker's output above" + service.image().map(image ->
           "; write pull_policy: missing to take " + image + " from its registry").orElse("")).toString());
     }
   }

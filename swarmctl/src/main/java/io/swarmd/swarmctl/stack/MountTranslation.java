@@ -61,7 +61,7 @@ record MountTranslation(Project project, Service service, List<Problem> problems
 
   private Mount mount(Storage.Mount volume, String at) {
     if (!ABSOLUTE.matcher(volume.target()).lookingAt()) {
-      refuse("mounts at " + volume.target() + ", which is no absolute path: begin it with /", "volumes", at);
+      refuse("mounts at " + volume.target() + ", which is not an absolute path: begin it with /", "volumes", at);
     }
     Mount.Builder mount = Mount.newBuilder().setTarget(volume.target()).setReadonly(volume.readOnly());
     volume.consistency().ifPresent(word -> mount.setConsistency(Mount.Consistency.valueOf(word.toUpperCase(Locale.ROOT))));

@@ -118,11 +118,11 @@ final class ProjectBinds {
     boolean inPlace = mayUseInPlace.test(bind.source());
     boolean hasData = binds.stream().anyMatch(other -> !other.mount().getReadonly() && other.source().startsWith(bind.source()));
     if (inPlace && (hasData || Files.notExists(bind.source()))) {
-      warnIf(!hasData, bind, "mounts " + shown(bind.source()) + ", which is not there: the task gets an empty folder");
+      warnIf(!hasData, bind, "mounts " + shown(bind.source()) + ", which does not exist: the task gets an empty directory");
       return;
     }
     if (Files.notExists(bind.source())) {
-      problems.add(problem(bind, "mounts " + shown(bind.source()) + ", which is not there: make it, or remove the mount"));
+      problems.add(problem(bind, "mounts " + shown(bind.source()) + ", which does not exist: create it, or remove the mount"));
       return;
     }
     send(bind, inPlace);

@@ -71,7 +71,7 @@ record SentFile(PackedFile file, ByteString data, boolean isPrivate, boolean isP
     ByteString data = isPlain ? file.getContent() : PackedFiles.pack(file);
     if (data.size() >= bound) {
       throw new UnsendableException("has " + (data.size() >> 10) + " KiB packed, and the limit is " + (bound >> 10) + " KiB"
-          + (isPrivate ? " as not all of it is for everybody to read" : ""), true);
+          + (isPrivate ? " as not all of it is world-readable" : ""), true);
     }
     if (!reader.linksOut.isEmpty()) {
       throw new UnsendableException("has the link " + reader.linksOut.getFirst() + ", which leads out of it", false);
@@ -100,7 +100,7 @@ record SentFile(PackedFile file, ByteString data, boolean isPrivate, boolean isP
     PackedFile.Builder read(Path path, int depth) throws IOException, UnsendableException {
       if (++files > PackedFiles.MOST_FILES || depth > PackedFiles.DEEPEST) {
         throw new UnsendableException(
-            "has more than " + PackedFiles.MOST_FILES + " files, or " + PackedFiles.DEEPEST + " levels of folders", true);
+            "has more than " + PackedFiles.MOST_FILES + " files, or " + PackedFiles.DEEPEST + " levels of directories", true);
       }
       PackedFile.Builder file = PackedFile.newBuilder();
       PosixFileAttributes found = Files.readAttributes(path, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);

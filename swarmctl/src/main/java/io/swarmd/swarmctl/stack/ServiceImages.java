@@ -172,7 +172,7 @@ final class ServiceImages {
       return known;
     }
     if (!building.add(service.name())) {
-      throw refusal(service, "is built from itself: remove one of the additional_contexts in the circle");
+      throw refusal(service, "is built from itself: remove one of the additional_contexts in the cycle");
     }
     String repository = repository(service);
     boolean isThere = isThere(service);

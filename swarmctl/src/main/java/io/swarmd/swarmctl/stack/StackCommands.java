@@ -36,22 +36,22 @@ import java.util.stream.Collectors;
 public final class StackCommands {
 
   static final Flag FILES =
-      Flag.list("--compose-file", "Compose files, the later ones win; - is standard input").shorthand("-c");
+      Flag.list("--compose-file", "Compose files; later ones override, - reads standard input").shorthand("-c");
 
-  static final Flag PROFILES = Flag.list("--profile", "also services with this profile; * is all");
-  static final Flag ENV_FILES = Flag.list("--env-file", "files of variables, in place of .env");
+  static final Flag PROFILES = Flag.list("--profile", "profiles to enable; * for all");
+  static final Flag ENV_FILES = Flag.list("--env-file", "env files to use instead of .env");
 
-  static final Flag PRUNE = Flag.toggle("--prune", "remove services that the files no longer have");
+  static final Flag PRUNE = Flag.toggle("--prune", "remove services that are no longer in the files");
   static final Flag DRY_RUN =
-      Flag.toggle("--dry-run", "print what would be made, changed, restarted and removed; change nothing");
+      Flag.toggle("--dry-run", "print what would be created, changed, restarted and removed; change nothing");
   static final Flag SEND_FILES =
-      Flag.toggle("--send-files", "also send the read-only files that running services mount from their nodes");
+      Flag.toggle("--send-files", "also upload the read-only files that running services mount from their nodes");
   static final Flag KEEP_DATA =
-      Flag.toggle("--keep-data", "give the volumes that services already use a home, on the nodes where they run");
-  static final Flag LOGIN = Flag.toggle("--with-registry-auth", "give nodes docker's logins for the registries of the images");
+      Flag.toggle("--keep-data", "pin volumes already in use to the nodes where their services run");
+  static final Flag LOGIN = Flag.toggle("--with-registry-auth", "send docker's registry credentials to nodes");
 
   static final Flag RESOLVE = Flag.text("--resolve-image", "always",
-      "ask registries which image a name stands for now: always, changed (names that the files had not before) or never")
+      "query registries to resolve image digests: always, changed (new image names only) or never")
       .oneOf("always", "changed", "never");
   static final Flag QUIET = Progress.QUIET;
 
@@ -88,13 +88,13 @@ public final class StackCommands {
             ArgumentRule.one("stack missing", "services command takes exactly 1 argument"), SERVICES.flags(),
             in -> SERVICES.show(in, () -> rows(in))),
         // Lambdas, as method references would load the module that reads files at each start.
-        Command.of("deploy", "Make or update a stack from Compose files", "<stack>",
+        Command.of("deploy", "Deploy or update a stack from Compose files", "<stack>",
             ArgumentRule.one("stack missing", "deploy command takes exactly 1 argument"),
             Flag.together(List.of(FILES, PROFILES, ENV_FILES, PRUNE, DRY_RUN, SEND_FILES, KEEP_DATA, RESOLVE, LOGIN),
                 Progress.FLAGS, List.of(QUIET)),
             in -> ComposeFiles.deploy(in))
             .alias("up"),
-        Command.of("config", "Print Compose files as one, in their long form", "",
+        Command.of("config", "Print the merged Compose files in long form", "",
             ArgumentRule.none("config command takes no arguments"), List.of(FILES, PROFILES, ENV_FILES),
             in -> ComposeFiles.print(in)),
         StackRemoval.command()));

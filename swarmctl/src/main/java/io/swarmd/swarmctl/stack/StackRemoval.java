@@ -39,7 +39,7 @@ final class StackRemoval {
   private StackRemoval() {}
 
   static Command command() {
-    return Command.of("remove", "Remove stacks with their networks, secrets and configs; volumes stay", "<stack>...",
+    return Command.of("remove", "Remove stacks with their networks, secrets and configs; volumes are kept", "<stack>...",
         ArgumentRule.some("stack missing"), List.of(), in -> in.forEachArgument(stack -> remove(in, stack))).alias("rm", "down");
   }
 

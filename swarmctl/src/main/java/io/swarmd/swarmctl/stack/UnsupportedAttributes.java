@@ -57,7 +57,7 @@ final class UnsupportedAttributes {
       problems.add(project.problem("has no image: name one", "services", name));
     }
     if (service.build().isEmpty() && service.pullPolicy().filter("build"::equals).isPresent()) {
-      problems.add(project.problem("is build, but the service does not say what: add build: FOLDER", "services", name,
+      problems.add(project.problem("is build, but the service has no build context: add build: DIRECTORY", "services", name,
           "pull_policy"));
     }
     service.networking().networkMode().filter(mode -> mode.contains(":")).ifPresent(mode -> problems.add(project.problem(

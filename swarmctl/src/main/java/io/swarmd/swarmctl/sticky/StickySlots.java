@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
 /** Prints the home node of each sticky slot, and has the commands that change it. */
 public final class StickySlots {
 
-  private static final Flag FORCE = Flag.toggle("--force", "-f", "do not ask first");
+  private static final Flag FORCE = Flag.toggle("--force", "-f", "do not prompt for confirmation");
   private static final Pattern SLOT = Pattern.compile("(.+)\\.([0-9]{1,18})");
 
   private StickySlots() {}
@@ -58,12 +58,12 @@ public final class StickySlots {
   }
 
   public static Command forget() {
-    return Command.of("forget", "Let sticky slots start on any node, without their data", "<service ID>.<slot>...",
+    return Command.of("forget", "Unpin sticky slots, so that they start on any node without their data", "<service ID>.<slot>...",
         ArgumentRule.some("slot missing, such as web.2"), List.of(FORCE), in -> in.forEachArgument(typed -> forget(in, typed)));
   }
 
   public static Command home() {
-    return Command.of("home", "Give a sticky slot the node that has its data; nothing is copied", "<service ID>.<slot> <node>",
+    return Command.of("home", "Pin a sticky slot to the node that has its data; nothing is copied", "<service ID>.<slot> <node>",
         words -> {
           if (words.size() != 2) {
             throw new UsageException("home command takes a slot, such as web.2, and a node");

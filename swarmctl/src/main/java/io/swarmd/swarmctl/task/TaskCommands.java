@@ -70,7 +70,7 @@ public final class TaskCommands {
   /** The list of tasks (control sheet, 18.3). */
   private static final class TaskList {
 
-    private static final Flag ALL = Flag.toggle("--all", "-a", "show all tasks, also those that are to run no more");
+    private static final Flag ALL = Flag.toggle("--all", "-a", "show all tasks, including stopped ones");
 
     private record Row(Task task, Names names, Instant now) {}
 

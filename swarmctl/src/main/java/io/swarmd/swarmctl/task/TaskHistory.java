@@ -25,7 +25,7 @@ import java.util.Set;
 /** Lists tasks with their history and errors, like {@code docker service ps} (control sheet, 18.3). */
 public final class TaskHistory {
 
-  private static final Flag NO_TRUNC = Flag.toggle("--no-trunc", "show errors whole");
+  private static final Flag NO_TRUNC = Flag.toggle("--no-trunc", "do not truncate errors");
   private static final int SHOWN_ERROR = 30;
 
   /**

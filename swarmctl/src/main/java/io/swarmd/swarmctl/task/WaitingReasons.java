@@ -49,7 +49,7 @@ public final class WaitingReasons {
           .collect(Collectors.toMap(WaitingTask::getTaskId, why -> why)));
     } catch (StatusRuntimeException unanswered) {
       if (unanswered.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-        in.err().println("why tasks wait is not known: " + FailureReason.of(unanswered.getStatus()));
+        in.err().println("cannot determine why tasks are pending: " + FailureReason.of(unanswered.getStatus()));
       }
       return NONE;
     }

@@ -84,7 +84,7 @@ public final class TopCommands {
         .column("Aim", TopCommands::targets)
         .wide().column("ID", TopCommands::id);
     Listing<Row<Placed>> tasks = tasks(true);
-    return Command.of("top", "Show the CPU, memory, network and disk that services use, or the tasks of one", "[<service ID>]",
+    return Command.of("top", "Show CPU, memory, network and disk usage of services, or of one service's tasks", "[<service ID>]",
         ArgumentRule.most(1, "top takes one service, or none for all"), flags(all, filter, tasks), in -> {
           if (in.arguments().isEmpty()) {
             show(in, all, () -> serviceRows(in, services.apply(in)));
@@ -110,7 +110,7 @@ public final class TopCommands {
         .column("Disk Free", row -> freeDisk(row.object))
         .wide()).column("ID", TopCommands::id);
     Listing<Row<Placed>> tasks = tasks(false);
-    return Command.of("top", "Show the CPU, memory, network and free disk of nodes, or what the tasks of one use", "[<node ID>]",
+    return Command.of("top", "Show CPU, memory, network and free disk of nodes, or the usage of one node's tasks", "[<node ID>]",
         ArgumentRule.most(1, "top takes one node, or none for all"), flags(all, filter, tasks), in -> {
           if (in.arguments().isEmpty()) {
             show(in, all, () -> nodeRows(in, nodes.apply(in)));

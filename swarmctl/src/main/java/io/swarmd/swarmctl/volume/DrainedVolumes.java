@@ -114,8 +114,8 @@ public final class DrainedVolumes {
   public void follow() {
     awaitMoves();
     if (!staying.isEmpty()) {
-      throw new CommandException("the node is drained, but folders and volumes with driver options are not copied: their"
-          + " services wait for " + NodeName.of(node));
+      throw new CommandException("the node is drained, but directories and volumes with driver options are not copied: their "
+          + "services wait for " + NodeName.of(node));
     }
   }
 

@@ -31,11 +31,11 @@ import java.util.function.Predicate;
 /** The commands for local volumes and their homes (docs/reference/control/swarmctl.md, 18.8). */
 public final class HomeCommands {
 
-  static final Flag LOCAL = Flag.toggle("--local", "list only local volumes; -q and --format then count for them");
-  static final Flag NODE = Flag.text("--node", "of a local volume, delete only the copy on this node");
+  static final Flag LOCAL = Flag.toggle("--local", "list only local volumes; -q and --format then apply to them");
+  static final Flag NODE = Flag.text("--node", "delete only the copy of a local volume on this node");
   /** With cluster volumes, --force keeps the storage. It must not be what deletes that of a local one unasked. */
-  static final Flag YES = Flag.toggle("--yes", "-y", "delete a local volume without asking first");
-  private static final Flag FORCE = Flag.toggle("--force", "-f", "do not ask first");
+  static final Flag YES = Flag.toggle("--yes", "-y", "delete a local volume without confirmation");
+  private static final Flag FORCE = Flag.toggle("--force", "-f", "do not prompt for confirmation");
 
   private static final Listing<LocalVolumeRow> VOLUMES = Listing.<LocalVolumeRow>of(2, row -> row.volume().getName(),
           row -> Output.json(row.volume().toBuilder().clearCopies().addCopies(row.copy()).build()))
@@ -51,7 +51,7 @@ public final class HomeCommands {
   private HomeCommands() {}
 
   static Command home() {
-    return Command.of("home", "Make a node the home of a local volume; nothing is copied", "<volume name> <node>", words -> {
+    return Command.of("home", "Pin a local volume to a node (its home); nothing is copied", "<volume name> <node>", words -> {
       if (words.size() != 2) {
         throw new UsageException("home command takes a volume and a node");
       }
@@ -59,7 +59,7 @@ public final class HomeCommands {
   }
 
   static Command forget() {
-    return Command.of("forget", "Let the tasks of local volumes start on any node, without their data", "<volume name>...",
+    return Command.of("forget", "Unpin local volumes, so that their tasks start on any node without the data", "<volume name>...",
         ArgumentRule.some("volume name missing"), List.of(FORCE), in -> in.forEachArgument(name -> forget(in, name)));
   }
 

@@ -33,11 +33,11 @@ import java.util.function.Predicate;
 final class VolumeBackupCommands {
 
   private static final Flag TARGET = Flag.text("--target",
-      "backup target, if it is not that of the volume's labels or the only one");
+      "backup target; defaults to the one in the volume's labels, or the only one");
   private static final Flag AT = Flag.text("--at",
-      "take the last backup up to this time, such as 2027-01-31T03:00:00Z or 2027-01-31 (UTC), or the one with this ID");
+      "use the last backup up to this time, such as 2027-01-31T03:00:00Z or 2027-01-31 (UTC), or the one with this ID");
   private static final Flag NODE = Flag.text("--node", "restore on this node, and make it the home");
-  private static final Flag FORCE = Flag.toggle("--force", "-f", "do not ask first");
+  private static final Flag FORCE = Flag.toggle("--force", "-f", "do not prompt for confirmation");
   private static final ArgumentRule ONE = ArgumentRule.one("volume name missing", "the command takes exactly 1 argument");
   private static final Duration LOOK = Duration.ofMillis(300);
   /** About as many looks as an election and the leader's start may take. */
@@ -51,7 +51,8 @@ final class VolumeBackupCommands {
   private VolumeBackupCommands() {}
 
   static Command backup() {
-    return Command.of("backup", "Back a local volume up now, and wait for that", "<volume name>", ONE, List.of(TARGET), in -> {
+    return Command.of("backup", "Back up a local volume now, and wait for completion", "<volume name>", ONE, List.of(TARGET),
+        in -> {
       VolumeRun run = await(in, LeaderRelease.call(in, Need.BACKUPS, () -> in.volumeBackups().backUpVolume(request(in).build())));
       in.out().println("volume " + in.argument() + " is backed up to " + run.getPlan().getTarget());
     });
@@ -63,7 +64,7 @@ final class VolumeBackupCommands {
   }
 
   static Command restore() {
-    return Command.of("restore", "Replace the files of a local volume by a backup, or print a dump", "<volume name>", ONE,
+    return Command.of("restore", "Restore a local volume from a backup, or print a dump", "<volume name>", ONE,
         List.of(AT, NODE, TARGET, FORCE), VolumeBackupCommands::restore);
   }
 
@@ -161,7 +162,7 @@ final class VolumeBackupCommands {
         misses = 0;
       } catch (StatusRuntimeException failed) {
         if (++misses > MOST_MISSES) {
-          in.err().println("It may go on: see \"swarmctl volume ls\".");
+          in.err().println("It may still be running: see \"swarmctl volume ls\".");
           throw failed;
         }
         continue;

@@ -41,7 +41,7 @@ public final class VolumeCommands {
 
   private static final Flag AVAILABILITY = availability("");
   private static final Flag FORCE = Flag.toggle("--force", "-f",
-      "forget a cluster volume, also while it is used or its driver does not answer; the storage stays");
+      "remove a cluster volume even if it is in use or its driver is unresponsive; the storage is kept");
 
   /** @param shown with the names of nodes */
   private record Row(Volume volume, ShownVolume shown) {}
@@ -69,7 +69,7 @@ public final class VolumeCommands {
   private VolumeCommands() {}
 
   public static Group group() {
-    return Group.of("volume", "Management of cluster volumes, which move with the tasks, and of local volumes", () -> List.of(
+    return Group.of("volume", "Manage cluster volumes and local volumes", () -> List.of(
         VolumeCreation.command(),
         Command.of("ls", "List volumes", "", ArgumentRule.none("ls command takes no arguments"),
             VOLUMES.flags(FILTERS.flag(), HomeCommands.LOCAL), VolumeCommands::list),
@@ -113,7 +113,7 @@ public final class VolumeCommands {
   }
 
   static Flag availability(String shownDefault) {
-    return Flag.text("--availability", shownDefault, "which tasks get it: active (all), pause (no new ones) or drain (none)")
+    return Flag.text("--availability", shownDefault, "availability to tasks: active (all), pause (no new ones) or drain (none)")
         .oneOf("active", "pause", "drain");
   }
 
@@ -221,7 +221,7 @@ public final class VolumeCommands {
       in.out().println(volume.getId());
       if (force && volume.hasVolumeInfo()) {
         in.err().println("The storage of volume " + name(volume) + " stays: delete " + volume.getVolumeInfo().getVolumeId()
-            + " with the means of the driver " + volume.getSpec().getDriver().getName());
+            + " with the tools of the driver " + volume.getSpec().getDriver().getName());
       }
     });
   }

@@ -22,22 +22,22 @@ import java.util.Map;
 /** Creates a cluster volume, with the flags of docker. */
 final class VolumeCreation {
 
-  private static final Flag DRIVER = Flag.text("--driver", "the CSI plugin that makes it").shorthand("-d");
+  private static final Flag DRIVER = Flag.text("--driver", "volume driver (a CSI plugin)").shorthand("-d");
   private static final Flag OPTIONS = Flag.list("--opt", "options for the driver (key=value)").shorthand("-o");
   private static final Flag TYPE =
-      Flag.text("--type", "mount", "what tasks get: mount (a folder) or block (a device)").oneOf("mount", "block");
+      Flag.text("--type", "mount", "access type: mount (a directory) or block (a device)").oneOf("mount", "block");
   private static final Flag SCOPE =
       Flag.text("--scope", "single", "nodes that may use it at a time: single or multi").oneOf("single", "multi");
   private static final Flag SHARING = Flag.text("--sharing", "none",
       "tasks that may use it at a time: none (one), readonly (many, to read), onewriter (many, one of which writes) or all")
       .oneOf("none", "readonly", "onewriter", "all");
-  private static final Flag GROUP = Flag.text("--group", "volumes of one group can stand for each other in mounts");
-  private static final Flag LEAST = Flag.text("--required-bytes", "the least size, as 1G");
-  private static final Flag MOST = Flag.text("--limit-bytes", "the most size, as 2G");
+  private static final Flag GROUP = Flag.text("--group", "volume group; its volumes are interchangeable in mounts");
+  private static final Flag LEAST = Flag.text("--required-bytes", "minimum size, such as 1G");
+  private static final Flag MOST = Flag.text("--limit-bytes", "maximum size, such as 2G");
   private static final Flag REQUIRED = Flag.text("--topology-required",
-      "where it must be reachable, in the driver's words (zone=a,rack=1); may be given several times, for other such places");
+      "topology from which the volume must be accessible (zone=a,rack=1); repeat for alternatives");
   private static final Flag PREFERRED =
-      Flag.text("--topology-preferred", "where it should be reachable; may be given several times, the best place first");
+      Flag.text("--topology-preferred", "preferred topology; may be repeated, most preferred first");
   private static final Flag SECRET = Flag.list("--secret", "secrets for the driver (key=SECRET), by name or ID");
 
   private VolumeCreation() {}
@@ -51,7 +51,7 @@ final class VolumeCreation {
 
   private static void create(Invocation in) {
     if (in.text(DRIVER.name()).isEmpty()) {
-      throw new UsageException("--driver is required: the CSI plugin that makes the volume");
+      throw new UsageException("--driver is required: the CSI plugin that creates the volume");
     }
     VolumeSpec.Builder spec = VolumeSpec.newBuilder().setGroup(in.text(GROUP.name())).setAccessMode(access(in))
         .setAvailability(VolumeCommands.availability(in));

@@ -19,12 +19,12 @@ public final class WatchCommand {
 
   private static final List<String> KINDS = List.of(
       "node", "service", "task", "network", "cluster", "secret", "config", "extension", "volume");
-  private static final Flag ACTION = Flag.list("--action", "create, update and remove are there to choose from")
+  private static final Flag ACTION = Flag.list("--action", "filter by action: create, update or remove")
       .oneOf("create", "update", "remove");
-  private static final Flag RESOURCES = Flag.list("--resource", "also resources of these kinds");
-  private static final Flag RESUME = Flag.unsigned("--resume-from", "", "begin after this version, which each line shows");
+  private static final Flag RESOURCES = Flag.list("--resource", "also watch resources of these kinds");
+  private static final Flag RESUME = Flag.unsigned("--resume-from", "", "resume after this version, which each line shows");
   private static final Flag FORMAT = Flag.text("--format", "table",
-      "how to show it: table for a line on each change, or json for a line on all that were committed together");
+      "output format: table (one line per change) or json (one line per transaction)");
   private static final Filters<List<SelectBy>, Void> FILTERS = Filters.<List<SelectBy>, Void>none()
       .ask("id", (by, prefix) -> by.add(SelectBy.newBuilder().setIdPrefix(prefix).build()))
       .ask("name", (by, prefix) -> by.add(SelectBy.newBuilder().setNamePrefix(prefix).build()));
@@ -32,7 +32,7 @@ public final class WatchCommand {
   private WatchCommand() {}
 
   public static Command command() {
-    return Command.of("watch", "Show what changes in the swarm", "[kind...]", WatchCommand::check,
+    return Command.of("watch", "Stream changes in the swarm", "[kind...]", WatchCommand::check,
         List.of(ACTION, RESOURCES, FILTERS.flag(), RESUME, FORMAT), WatchCommand::watch);
   }
 

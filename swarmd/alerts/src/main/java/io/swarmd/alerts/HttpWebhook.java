@@ -60,14 +60,14 @@ public record HttpWebhook(Executor workers, Duration timeout) implements Webhook
         "X-Template", "yes", "X-Message", "{{.message}}");
     try (OutboundClient client = new OutboundClient(to.getCa())) {
       int status = client.postToHook(url, headers, body, timeout);
-      return status / 100 == 2 ? Optional.empty() : Optional.of(url.getHost() + " answers with status " + status);
+      return status / 100 == 2 ? Optional.empty() : Optional.of(url.getHost() + " responded with status " + status);
     } catch (HttpTimeoutException late) {
-      return Optional.of(url.getHost() + " does not answer within " + timeout.toSeconds() + " s");
+      return Optional.of(url.getHost() + " did not respond within " + timeout.toSeconds() + " s");
     } catch (IOException failed) {
       return Optional.of(url.getHost() + ": " + OutboundClient.reason(failed));
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
-      return Optional.of("the manager stops");
+      return Optional.of("the manager is stopping");
     }
   }
 }

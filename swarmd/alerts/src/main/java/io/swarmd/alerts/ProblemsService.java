@@ -86,7 +86,7 @@ public final class ProblemsService extends ProblemsGrpc.ProblemsImplBase {
 
   private static WebhookSettings checked(WebhookSettings asked) {
     require(asked.getUrl().length() <= LONGEST_URL, "url may have " + LONGEST_URL + " characters");
-    require(receiver(asked.getUrl()).isPresent(), "url must be one address that begins with https:// or http://, without blanks");
+    require(receiver(asked.getUrl()).isPresent(), "url must be one address that begins with https:// or http://, without spaces");
     require(asked.getName().length() <= LONGEST_NAME && asked.getName().equals(VisibleText.value(asked.getName())),
         "name must be one line of at most " + LONGEST_NAME + " characters");
     require(asked.getCaBytes().size() <= MOST_CA_BYTES, "ca may have 256 KiB");
@@ -131,7 +131,7 @@ public final class ProblemsService extends ProblemsGrpc.ProblemsImplBase {
       WebhookSettings settings = required(view);
       Optional<String> error = sender.send(settings, Webhook.testText(settings), List.of()).join();
       if (error.isPresent()) {
-        throw Refusal.failedPrecondition("the webhook takes no message: " + error.get());
+        throw Refusal.failedPrecondition("webhook delivery failed: " + error.get());
       }
       return TestWebhookResponse.getDefaultInstance();
     });

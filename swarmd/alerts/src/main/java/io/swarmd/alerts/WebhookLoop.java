@@ -275,7 +275,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
     String message = Webhook.text(to, notices);
     delivery.start(now, () -> sender.send(to, message, notices).thenCompose(WebhookLoop::failOnError), (result, at) -> {
       Optional<String> error = result.fold(_ -> Optional.empty(), failure -> Optional.of(reason(failure)));
-      error.filter(text -> !text.equals(state.getError())).ifPresent(text -> log.warn("the webhook takes no message: {}", text));
+      error.filter(text -> !text.equals(state.getError())).ifPresent(text -> log.warn("webhook delivery failed: {}", text));
       answer = Optional.of(new Answer(to, notices.getLast().getNumber(), error));
       nextSend = at.plus(GATHER);
     });

@@ -54,13 +54,13 @@ class HttpWebhookTest {
     String address = "127.0.0.1:" + server.getAddress().getPort();
     try {
       assertThat(send("http://ann:a%40b@" + address + "/hooks/hush")).isEmpty();
-      assertThat(send("http://" + address + "/wrong")).contains("127.0.0.1 answers with status 404");
+      assertThat(send("http://" + address + "/wrong")).contains("127.0.0.1 responded with status 404");
     } finally {
       server.stop(0);
     }
     assertThat(got.getFirst()).isEqualTo("Basic YW5uOmFAYg==");
     JsonNode body = json.readTree(got.getLast());
-    assertThat(body.get("message").asText()).startsWith("[prod] Needs a look: service web: ```").hasLineCount(1);
+    assertThat(body.get("message").asText()).startsWith("[prod] Problem: service web: ```").hasLineCount(1);
     assertThat(body.get("text").asText()).matches("```\n[^`<>\n]+\n```");
     assertThat(body.get("content").asText()).matches("```\n[^`\n]+\n```");
     assertThat(body.at("/allowed_mentions/parse").toString()).isEqualTo("[]");
@@ -77,7 +77,7 @@ class HttpWebhookTest {
   void receiverThatIsSilentOrAwayIsNamed() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       assertThat(send("http://127.0.0.1:" + silent.getLocalPort() + "/hush", Duration.ofMillis(100)).orElseThrow())
-          .startsWith("127.0.0.1 does not answer within");
+          .startsWith("127.0.0.1 did not respond within");
     }
     assertThat(send("http://127.0.0.1:" + Ports.free() + "/hush")).contains("127.0.0.1: connection refused");
   }

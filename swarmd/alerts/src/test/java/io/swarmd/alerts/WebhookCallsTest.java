@@ -70,7 +70,7 @@ class WebhookCallsTest {
         .build()))).hasMessage("NOT_FOUND: secret swarmd.webhook.settings not found");
 
     set("http://chat.example/404");
-    assertThatThrownBy(this::test).hasMessageContaining("the webhook takes no message: status 404");
+    assertThatThrownBy(this::test).hasMessageContaining("webhook delivery failed: status 404");
 
     set("");
     assertThat(get().getReceiver()).isEmpty();
@@ -108,7 +108,8 @@ class WebhookCallsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, 10, is no time", "true, 0s, is no time", "true, -1m, is no time", "true, 9000h, is no time",
+  @CsvSource({"true, 10, is not a duration", "true, 0s, is not a duration", "true, -1m, is not a duration",
+      "true, 9000h, is not a duration",
       "false, 10m, needs a job or a schedule"})
   void wrongTimeLimitIsRefused(boolean job, String limit, String reason) {
     ServiceSpec.Builder spec = ControlFixture.spec("import");

@@ -112,7 +112,7 @@ class AccessCallsTest {
         warning -> assertThat(warning).startsWith("operators has \"*\""),
         warning -> assertThat(warning).startsWith("stack shop_pay of team pay begins like a stack of team shop"),
         warning -> assertThat(warning).startsWith("team pay may use /, /run, cap_sys_admin:"),
-        warning -> assertThat(warning).startsWith("service shop_old runs on").contains("team shop may not mount /"));
+        warning -> assertThat(warning).startsWith("service shop_old keeps running").contains("team shop may not mount /"));
   }
 
   @Test

@@ -180,7 +180,7 @@ class ExternalRootTest extends RootTest {
     begin(first);
     CertificateAuthority noAuthority = TestRoots.withoutAuthority(control.environment.now());
     control.externals.at.put(URL, noAuthority);
-    refused("the certificate CN=no authority is no certificate authority: it needs the basic constraint CA:TRUE",
+    refused("the certificate CN=no authority is not a CA: it needs the basic constraint CA:TRUE",
         external(noAuthority));
   }
 }

@@ -28,8 +28,8 @@ class GivenCertificatesTest extends RootTest {
 
   static Stream<Surplus> surplus() {
     return Stream.of(new Surplus(text(Pem.of("PRIVATE KEY", new byte[40]).encode()), "a private key"),
-        new Surplus(text(Pem.of("EC PARAMETERS", new byte[8]).encode()), "a block \"EC PARAMETERS\" that is no certificate"),
-        new Surplus("junk\n", "something behind the last certificate that is none"));
+        new Surplus(text(Pem.of("EC PARAMETERS", new byte[8]).encode()), "a block \"EC PARAMETERS\" that is not a certificate"),
+        new Surplus("junk\n", "unexpected data after the last certificate"));
   }
 
   private static String text(byte[] bytes) {

@@ -86,8 +86,8 @@ class NodeCallsTest {
   void onlyCapableNodesCanBePromoted() {
     Node engine = node("w1", NodeRole.WORKER);
     NodeSpec manager = engine.getSpec().toBuilder().setDesiredRole(NodeRole.MANAGER).build();
-    control.refused(Code.FAILED_PRECONDITION, "node host-w1 cannot be a manager: it runs something else than "
-            + "swarmd, for example a Docker Engine; it may stay a worker, or join anew with swarmd and the manager token",
+    control.refused(Code.FAILED_PRECONDITION, "node host-w1 cannot be a manager: it runs something other than swarmd, for "
+        + "example a Docker Engine; it may stay a worker, or rejoin with swarmd and the manager token",
         stub -> stub.updateNode(update(engine, manager)));
     assertThat(control.store.get(Table.NODE, "w1")).isEqualTo(engine);
 

@@ -134,7 +134,7 @@ class RootUpdateTest extends RootTest {
   void rootThatNodesCannotVerifyIsRefused() {
     begin(first);
     CertificateAuthority noAuthority = TestRoots.withoutAuthority(control.environment.now());
-    refused("the certificate CN=no authority is no certificate authority: it needs the basic constraint CA:TRUE",
+    refused("the certificate CN=no authority is not a CA: it needs the basic constraint CA:TRUE",
         to(noAuthority));
   }
 

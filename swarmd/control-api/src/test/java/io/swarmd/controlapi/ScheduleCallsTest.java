@@ -46,9 +46,9 @@ class ScheduleCallsTest {
   @Tag("looks-after-itself-9")
   @CsvSource(delimiter = '|', textBlock = """
       swarmd.schedule         | 60 * * * * | label swarmd.schedule: '60' is not in the minutes, 0 to 59
-      swarmd.schedule.zone    | Berlin     | label swarmd.schedule: 'Berlin' is no time zone: write one such as Europe/Berlin or UTC
+      swarmd.schedule.zone    | Berlin     | label swarmd.schedule: 'Berlin' is not a time zone: write one such as Europe/Berlin or UTC
       swarmd.schedule.overlap | allow      | label swarmd.schedule: 'allow' is neither skip nor replace
-      swarmd.schedule.late    | soon       | label swarmd.schedule: 'soon' is no length of time: write one such as 90s, 10m or 1h30m
+      swarmd.schedule.late    | soon       | label swarmd.schedule: 'soon' is not a duration: write one such as 90s, 10m or 1h30m
       swarmd.stopped          | yes        | label swarmd.stopped: 'yes' is neither true nor false
       """)
   void aWrongLabelIsRefusedWithTheReason(String label, String value, String reason) {

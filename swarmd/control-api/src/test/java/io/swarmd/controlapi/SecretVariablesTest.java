@@ -102,8 +102,8 @@ class SecretVariablesTest {
     Map.of("PW=none", "secret not found for PW: shop_none or none",
         "PW", "PW needs the name of a secret, as in PW=db_password",
         "PW=the value!", "PW needs the name of a secret, as in PW=db_password",
-        "A=binary,A=binary", "A is there twice",
-        "A;B=binary", "'A;B' is no name of a variable: use letters, digits and _, as in DB_PASSWORD=db_password",
+        "A=binary,A=binary", "A is listed twice",
+        "A;B=binary", "'A;B' is not a variable name: use letters, digits and _, as in DB_PASSWORD=db_password",
         "PW=binary", "secret binary has a NUL byte, so it cannot be the variable PW: give it as a file")
         .forEach((label, why) -> control.refused(Code.INVALID_ARGUMENT, WRONG + why, stub -> stub.createService(request(label))));
   }

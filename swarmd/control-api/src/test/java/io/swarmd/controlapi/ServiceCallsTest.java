@@ -155,8 +155,8 @@ class ServiceCallsTest {
     ServiceSpec.Builder spec = published("one", PublishMode.HOST);
     Service made = control.create(spec);
     spec.getAnnotationsBuilder().putLabels("swarmd.host-ip", "localhost");
-    String fault = "label swarmd.host-ip: \"localhost\" is no IP address: write 127.0.0.1 for all ports of the service,"
-        + " or 127.0.0.1:8080:80 for port 80 published as 8080";
+    String fault = "label swarmd.host-ip: \"localhost\" is not an IP address: write 127.0.0.1 for all ports of the service, or "
+        + "127.0.0.1:8080:80 for port 80 published as 8080";
     control.refused(Code.INVALID_ARGUMENT, fault, stub -> stub.updateService(update(made, spec)));
     control.refused(Code.INVALID_ARGUMENT, fault,
         stub -> stub.createService(CreateServiceRequest.newBuilder().setSpec(spec).build()));
@@ -167,7 +167,7 @@ class ServiceCallsTest {
     ServiceSpec.Builder spec = ControlFixture.spec("web");
     Service made = control.create(spec);
     spec.getAnnotationsBuilder().putLabels("swarmd.shm-size", "lots");
-    String fault = "label swarmd.shm-size: \"lots\" is no size: write 64m";
+    String fault = "label swarmd.shm-size: \"lots\" is not a size: write 64m";
     control.refused(Code.INVALID_ARGUMENT, fault, stub -> stub.updateService(update(made, spec)));
     control.refused(Code.INVALID_ARGUMENT, fault,
         stub -> stub.createService(CreateServiceRequest.newBuilder().setSpec(spec).build()));

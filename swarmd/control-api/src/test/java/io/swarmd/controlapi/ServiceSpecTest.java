@@ -50,7 +50,7 @@ class ServiceSpecTest {
             s -> s.getTaskBuilder().getRestartBuilder().getWindowBuilder().setNanos(-1)),
         fault(Code.INVALID_ARGUMENT, "constraint expected one operator from ==, !=",
             s -> s.getTaskBuilder().getPlacementBuilder().addConstraints("node.role=manager")),
-        fault(Code.INVALID_ARGUMENT, "label swarmd.avoid: 'true' names no label of nodes, write LABEL or LABEL=VALUE",
+        fault(Code.INVALID_ARGUMENT, "label swarmd.avoid: 'true' is not a node label, write LABEL or LABEL=VALUE",
             s -> s.getAnnotationsBuilder().putLabels("swarmd.avoid", "true")),
         fault(Code.INVALID_ARGUMENT, "malformed secret reference",
             s -> s.getTaskBuilder().getContainerBuilder().addSecretsBuilder()),

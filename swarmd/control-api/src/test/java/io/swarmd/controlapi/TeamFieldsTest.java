@@ -144,7 +144,7 @@ class TeamFieldsTest {
   void noCarefulUpdateKeepsWhatTheTeamMayNotHave(String label, String value) {
     String id = as("erin").create(web(MOUNTS_ROOT)).getId();
     ServiceSpec.Builder careful = web("annotations { labels { key: '%s' value: '%s' } }".formatted(label, value));
-    refused("mount / of the machine; the version before does",
+    refused("mount / of the machine; the previous version does",
         () -> update("alice", id, UpdateServiceRequest.newBuilder().setSpec(careful)));
   }
 

@@ -90,7 +90,7 @@ class VolumeCallsTest {
         fault("AccessMode must not be nil", VolumeSpec.Builder::clearAccessMode),
         fault("Volume AccessMode must specify either Mount or Block access type", s -> s.getAccessModeBuilder().clearMount()),
         fault("the size of a volume cannot be negative", s -> s.getCapacityRangeBuilder().setRequiredBytes(-1)),
-        fault("limit bytes (1), the most that the volume may have, are less than required bytes (2), the least",
+        fault("limit bytes (1), the maximum size, are less than required bytes (2), the minimum",
             s -> s.getCapacityRangeBuilder().setRequiredBytes(2).setLimitBytes(1)),
         fault("availability: 9 is none of 0 (ACTIVE), 1 (PAUSE), 2 (DRAIN)", s -> s.setAvailabilityValue(9)),
         fault("secret not found: a", s -> s.addSecretsBuilder().setKey("k").setSecret("a")),

@@ -141,7 +141,7 @@ public final class Swarm implements AutoCloseable {
     @Override
     public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
       return nodes.stream().flatMap(node -> node.manager().stream()).findFirst()
-          .orElseThrow(() -> Status.UNAVAILABLE.withDescription("no manager of this swarm runs").asRuntimeException())
+          .orElseThrow(() -> Status.UNAVAILABLE.withDescription("no manager of this swarm is running").asRuntimeException())
           .newCall(method, options);
     }
 

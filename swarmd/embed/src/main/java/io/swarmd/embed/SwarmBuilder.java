@@ -40,7 +40,7 @@ public final class SwarmBuilder {
    */
   public SwarmBuilder managers(int count) {
     if (count < 1) {
-      throw new IllegalArgumentException("managers: " + count + " are too few: a swarm has at least one");
+      throw new IllegalArgumentException("managers: " + count + " is invalid: a swarm needs at least one");
     }
     managers = count;
     return this;
@@ -53,7 +53,7 @@ public final class SwarmBuilder {
    */
   public SwarmBuilder workers(int count) {
     if (count < 0) {
-      throw new IllegalArgumentException("workers: " + count + " is no number of nodes");
+      throw new IllegalArgumentException("workers: " + count + " must not be negative");
     }
     workers = count;
     return this;

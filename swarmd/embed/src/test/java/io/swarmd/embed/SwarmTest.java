@@ -55,7 +55,7 @@ class SwarmTest {
       assertThat(swarm.node("worker-1").id()).isEqualTo(id);
     }
     assertThatThrownBy(Swarm.builder().directory(directory)::start).isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("manager-2").hasMessageContaining("ask for as many managers and workers");
+        .hasMessageContaining("manager-2").hasMessageContaining("use as many managers and workers");
   }
 
   @Test

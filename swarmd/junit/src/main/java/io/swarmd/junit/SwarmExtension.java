@@ -66,7 +66,7 @@ public final class SwarmExtension implements BeforeAllCallback, ParameterResolve
     SwarmScope scope = builder.map(given -> new SwarmScope(
             own(context).getOrDefault(Shared.class, Shared.class, new Shared(context)).context(), given))
         .orElseGet(() -> SwarmScope.annotated(context).orElseThrow(() ->
-            new ParameterResolutionException("no swarm is asked for here: annotate the class or the method with @WithSwarm")));
+            new ParameterResolutionException("no swarm is configured here: annotate the class or the method with @WithSwarm")));
     return PARAMETERS.get(parameter.getParameter().getType()).apply(scope.swarm());
   }
 }

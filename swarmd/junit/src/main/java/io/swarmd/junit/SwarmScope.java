@@ -47,8 +47,8 @@ record SwarmScope(ExtensionContext context, SwarmBuilder builder) {
 
   private static ExtensionContext method(ExtensionContext test) {
     if (test.getTestMethod().isEmpty()) {
-      throw new ParameterResolutionException("each test has a swarm of its own, so that there is none here: take it as a "
-          + "parameter of the test, of @BeforeEach or of @AfterEach");
+      throw new ParameterResolutionException("each test has its own swarm, so none is available here: declare it as a parameter "
+          + "of the test, @BeforeEach or @AfterEach");
     }
     return test;
   }
@@ -65,7 +65,7 @@ record SwarmScope(ExtensionContext context, SwarmBuilder builder) {
       return constructor.newInstance();
     } catch (ReflectiveOperationException impossible) {
       throw new ParameterResolutionException("runner: " + type.getName()
-          + " cannot be made: it needs a constructor without parameters, and to be static where it is within a class",
+          + " cannot be instantiated: it needs a no-argument constructor, and must be static if nested",
           impossible);
     }
   }

@@ -80,8 +80,8 @@ public final class RouteHealth {
         .orElseGet(() -> Door.spec(RouteTable.settings(view))).getTask());
     List<Node> nodes = view.all(Table.NODE).stream().filter(NodeFitness::holdsGlobalTasks).filter(constraints::met).toList();
     if (nodes.isEmpty()) {
-      return Optional.of("no active node can run a door: activate a manager, or choose other nodes with \"docker service update "
-          + "--constraint-rm node.role==manager " + Door.NAME + "\"");
+      return Optional.of("no active node can run a proxy: activate a manager, or choose other nodes with \"docker service "
+          + "update --constraint-rm node.role==manager " + Door.NAME + "\"");
     }
     return nodes.stream().anyMatch(node -> Door.canRunOn(node.getDescription())) ? Optional.empty()
         : Optional.of(Door.INSTALL + " on " + nodes.stream().map(NodeName::of).sorted().limit(5).collect(Collectors.joining(", "))
@@ -91,7 +91,8 @@ public final class RouteHealth {
   /** In the order of their names. */
   public List<RouteStatus> routes() {
     Optional<String> ofDoors = table.served().isEmpty() || doors.stream().anyMatch(this::isOpen) ? Optional.empty()
-        : noNodeForDoors(view).or(() -> Optional.of("no door runs" + lastError(doors) + "; see \"docker service ps " + Door.NAME
+        : noNodeForDoors(view).or(() -> Optional.of("no proxy is running" + lastError(doors) + "; see \"docker service ps "
+            + Door.NAME
             + "\""));
     List<RouteStatus> all = new ArrayList<>();
     table.entries().forEach(entry -> all.add(status(entry, ofDoors)));
@@ -143,7 +144,7 @@ public final class RouteHealth {
     String networkId = entry.networkIds().getFirst();
     return doors.stream().filter(this::isOpen).allMatch(door -> door.getNetworksList().stream()
         .anyMatch(attachment -> attachment.getNetwork().getId().equals(networkId))) ? Optional.empty()
-        : Optional.of("a door waits for an address in the service's network: if it stays so, choose a larger subnet");
+        : Optional.of("a proxy is waiting for an address in the service's network: if this persists, choose a larger subnet");
   }
 
   private Optional<String> addOwn(String secret, RouteStatus.Builder status) {

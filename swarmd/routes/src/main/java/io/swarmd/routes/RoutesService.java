@@ -145,7 +145,8 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
 
   private static FieldDescriptor field(String name) {
     FieldDescriptor field = DoorSettings.getDescriptor().findFieldByName(name);
-    require(field != null && field.getNumber() != DoorSettings.PLACEMENT_FIELD_NUMBER, VisibleText.value(name), "is no setting");
+    require(field != null && field.getNumber() != DoorSettings.PLACEMENT_FIELD_NUMBER, VisibleText.value(name),
+        "is not a setting");
     return field;
   }
 
@@ -155,7 +156,7 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
     require(asked.getAcmeUrl().isEmpty() || URI.create(asked.getAcmeUrl()).getUserInfo() == null, "acme-url",
         "cannot have a password");
     checkAddress("acme-dns-hook", asked.getAcmeDnsHook());
-    require(asked.getAcmeEmail().matches("|[\\w.+-]+@[\\w.-]+"), "acme-email", "is no email address");
+    require(asked.getAcmeEmail().matches("|[\\w.+-]+@[\\w.-]+"), "acme-email", "is not an email address");
     require(asked.getAcmeEab().matches("|[!-~]+:[\\w=-]{22,}"), "acme-eab", "is not KEY-ID:KEY, with the key in Base64");
     List<Integer> ports = asked.getRoutePortsList();
     require(ports.isEmpty() || (ports.size() == 2 && ports.stream().filter(port -> port >= 1 && port <= LAST_PORT).distinct()
@@ -165,7 +166,7 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
     for (String proxy : asked.getTrustedProxiesList()) {
       Optional<String> parsed = Subnet.parse(proxy).map(Subnet::toString)
           .or(() -> IpAddress.parse(proxy).map(IpAddress::toString));
-      require(parsed.isPresent(), "trusted-proxies", "has '" + VisibleText.value(proxy) + "', which is no address or subnet");
+      require(parsed.isPresent(), "trusted-proxies", "has '" + VisibleText.value(proxy) + "', which is not an address or subnet");
       checked.addTrustedProxies(parsed.orElseThrow());
     }
     try {

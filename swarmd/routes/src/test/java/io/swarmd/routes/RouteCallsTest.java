@@ -83,16 +83,16 @@ class RouteCallsTest {
   @Tag("routes-20")
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-      a.test;shutdown | is no host name
-      a.test/x;y | is no path
-      a.test/x/../y | is no path
+      a.test;shutdown | is not a host name
+      a.test/x;y | is not a path
+      a.test/x/../y | is not a path
       a.testBREAKb.test | put commas between routes
       a.test b.test | put commas between routes
       LONG.test | may have 253 characters
       https://a.test | without http:// or https://
       192.0.2.1 | a route needs a host name
-      a.test:0 | is no port
-      a.test, A.TEST. | a.test is there twice
+      a.test:0 | is not a port
+      a.test, A.TEST. | a.test is listed twice
       a.test/admin users=people | protects whole hosts only
       a.test/x/y strip | strip needs a path with one part
       a.test redirect=a.test | needs one other host name

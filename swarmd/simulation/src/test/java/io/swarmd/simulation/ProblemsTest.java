@@ -128,13 +128,13 @@ class ProblemsTest {
       pass(90);
       electAnother(1);
     }
-    assertThat(lines).containsExactly("Needs a look: node w1: is down");
+    assertThat(lines).containsExactly("Problem: node w1: is down");
 
     cluster.start(cluster.workers().getFirst());
     for (int round = 0; round < 6; round++) {
       electAnother(90);
     }
-    assertThat(lines).containsExactly("Needs a look: node w1: is down", "OK again: node w1");
+    assertThat(lines).containsExactly("Problem: node w1: is down", "Resolved: node w1");
   }
 
   @Test
@@ -142,11 +142,11 @@ class ProblemsTest {
     behave(CRASHING);
     create("web", spec -> spec.getReplicatedBuilder().setReplicas(1));
     pass(3600);
-    assertThat(lines).singleElement().asString().startsWith("Needs a look: service web: 0 of 1 run");
+    assertThat(lines).singleElement().asString().startsWith("Problem: service web: 0 of 1 run");
 
     behave(TaskBehavior.CALM);
     pass(300);
-    assertThat(lines).hasSize(2).last().isEqualTo("OK again: service web");
+    assertThat(lines).hasSize(2).last().isEqualTo("Resolved: service web");
   }
 
   @Test
@@ -166,7 +166,7 @@ class ProblemsTest {
       return tx.update(Table.RESOURCE, VolumeBackup.resource(state.build(), tx.get(Table.RESOURCE, VolumeBackup.id("data"))));
     });
     pass(60);
-    assertThat(lines).containsExactly("Needs a look: backup of volume data: the backup failed: the dump command ended with 1");
+    assertThat(lines).containsExactly("Problem: backup of volume data: the backup failed: the dump command ended with 1");
     assertThat(BackedUpVolumes.status("data", view(), environment.now())).endsWith("hunter2");
   }
 
@@ -227,8 +227,8 @@ class ProblemsTest {
     refusal = Optional.empty();
     pass(600);
     assertThat(lines).hasSize(services + 1).doesNotHaveDuplicates().filteredOn(line -> line.matches(".*service s0(:.*)?"))
-        .satisfiesExactly(began -> assertThat(began).contains("1 task waits: node.labels.a==b: no suitable node"),
-            ended -> assertThat(ended).isEqualTo("OK again: service s0"));
+        .satisfiesExactly(began -> assertThat(began).contains("1 task pending: node.labels.a==b: no suitable node"),
+            ended -> assertThat(ended).isEqualTo("Resolved: service s0"));
     assertThat(tries).allMatch(length -> length < 1990, "fits into a message of Discord");
     assertThat(Webhook.state(view().get(Table.SECRET, Webhook.STATE)).getError()).isEmpty();
   }
@@ -253,14 +253,14 @@ class ProblemsTest {
     electAnother(600);
     assertThat(tasks("import")).extracting(task -> task.getStatus().getState() + " " + task.getStatus().getErr())
         .containsExactly("FAILED timed out after 10m", "FAILED timed out after 10m");
-    assertThat(lines).containsExactly("Needs a look: service import: timed out after 10m");
+    assertThat(lines).containsExactly("Problem: service import: timed out after 10m");
 
     behave(TaskBehavior.CALM);
     update("import", spec -> spec.getTaskBuilder().setForceUpdate(1));
     pass(1200);
     assertThat(tasks("import")).extracting(task -> task.getStatus().getState()).containsOnly(TaskState.COMPLETE);
     assertThat(service("import").hasLimitedRun()).isFalse();
-    assertThat(lines).hasSize(2).last().isEqualTo("OK again: service import");
+    assertThat(lines).hasSize(2).last().isEqualTo("Resolved: service import");
   }
 
   @Test

@@ -171,7 +171,7 @@ public final class AuditLog implements CommitListener, AutoCloseable {
       return;
     }
     if (lost.isPresent()) {
-      log.info("the audit log in {} is written again", files);
+      log.info("the audit log in {} is writable again", files);
       lost = Optional.empty();
     }
     metrics.gauge(FAILING, 0, "output", "file");
@@ -182,7 +182,7 @@ public final class AuditLog implements CommitListener, AutoCloseable {
 
   private void lose(List<Line> lines, IOException failed) {
     if (lost.isEmpty()) {
-      log.error("the audit log in {} cannot be written, and changes go on without it: {}", files, FailureMessage.of(failed));
+      log.error("the audit log in {} cannot be written; changes continue unaudited: {}", files, FailureMessage.of(failed));
       mark(true);
     }
     lost = Optional.of(new Gap(lost.map(Gap::first).orElse(lines.getFirst().version()), lines.getLast().version(), NOT_WRITTEN));

@@ -124,7 +124,7 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
         List<Path> files = audit.files().since(request.hasSince() ? WireTime.instant(request.getSince()) : Instant.EPOCH);
         if (!AuditNote.isOn(store.view()) && audit.files().since(Instant.EPOCH).isEmpty()) {
           client.onError(Refusal.failedPrecondition(
-              "there is no audit log, as the swarm has no access policy: \"swarmctl access apply\" begins it"));
+              "there is no audit log, as the swarm has no access policy: \"swarmctl access apply\" enables it"));
           return;
         }
         for (Path file : files) {
@@ -158,7 +158,7 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
     private void send() throws IOException, InterruptedException {
       while (!client.isReady() && !client.isCancelled()) {
         if (!changed.tryAcquire(STALLED_MINUTES, TimeUnit.MINUTES)) {
-          throw new IOException("the client took nothing for " + STALLED_MINUTES + " minutes");
+          throw new IOException("the client read nothing for " + STALLED_MINUTES + " minutes");
         }
       }
       client.onNext(part.build());

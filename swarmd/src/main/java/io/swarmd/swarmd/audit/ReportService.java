@@ -48,7 +48,7 @@ public final class ReportService extends AuditReportsGrpc.AuditReportsImplBase {
     if (CallingUser.current().isPresent()) {
       answer.onError(Refusal.of(Status.PERMISSION_DENIED, "users may not write the audit log"));
     } else if (event.getAction() == Action.CHANGE || event.getAction() == Action.UNRECOGNIZED || event.getCount() < 0) {
-      answer.onError(Refusal.invalidArgument("action: only refusals, logins, reads and connections into tasks can be reported"));
+      answer.onError(Refusal.invalidArgument("action: only rejections, logins, reads and connections to tasks can be reported"));
     } else {
       report(event.toBuilder().setNodeId(Caller.current().nodeId()).build()).whenComplete((done, failure) -> {
         if (failure != null) {

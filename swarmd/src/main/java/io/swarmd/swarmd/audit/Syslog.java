@@ -108,13 +108,13 @@ final class Syslog implements AutoCloseable {
     if (dropped.isPresent() || waitingBytes + message.bytes().length > MOST_WAITING_BYTES) {
       dropped = OptionalLong.of(dropped.orElse(line.version()));
       metrics.count(AuditLog.LOST, 1, "output", "syslog");
-      failed("it does not take the lines");
+      failed("the server is not accepting entries");
       return;
     }
     if (waiting.isEmpty()) {
       loop.execute(this::sendAll);
     } else if (waiting.peek().queued().plus(LONGEST_WAIT).isBefore(message.queued())) {
-      failed("it does not take the lines");
+      failed("the server is not accepting entries");
     }
     add(message);
   }
@@ -249,7 +249,7 @@ final class Syslog implements AutoCloseable {
         open.socket().close();
       }
     } catch (IOException failed) {
-      log.debug("the connection to {} does not close: {}", address, failed.getMessage());
+      log.debug("cannot close the connection to {}: {}", address, failed.getMessage());
     }
   }
 

@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
 
 /** {@code swarmd check}. It changes no settings, and works with or without a running daemon. */
 @Command(name = "swarmd check", sortOptions = false, usageHelpAutoWidth = true, description = {
-    "Says what this machine lacks as a node and what will get in the way, each with its fix.",
-    "Run it as root, before or after joining. It changes no settings, and ends with status 1 if a line begins with FAIL."})
+    "Check whether this machine can run as a node, and suggest a fix for each problem.",
+    "Run it as root, before or after joining. It changes no settings, and exits with status 1 if any check reports FAIL."})
 public final class CheckCommand {
 
   private static final int DOCKERS_PORT = 2377;
@@ -37,7 +37,7 @@ public final class CheckCommand {
   private static final int AT_A_TIME = 32;
 
   @Option(names = "--join-addr", paramLabel = "HOST:PORT",
-      description = "A manager that this machine is going to join; the port is 2377 if left out")
+      description = "Address of a manager that this machine will join (default port 2377)")
   String joinAddress = "";
 
   @Mixin

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 final class Firewalls {
 
   private static final String SUBJECT = "firewall";
-  private static final String PUBLISHED = "; published ports pass it without a rule";
+  private static final String PUBLISHED = "; published ports need no rule";
   private static final Pattern UFW_RULE = Pattern.compile("(.+?)(?: on \\S+)? +(ALLOW|LIMIT|DENY|REJECT) IN +(.*)");
   private static final Pattern UFW_PORTS = Pattern.compile("(?:.* )?([0-9,:]+)(?:/(tcp|udp))?(?: \\(.*\\))?");
   private static final Pattern TABLE = Pattern.compile("table (\\S+ \\S+) \\{");
@@ -85,7 +85,7 @@ final class Firewalls {
             + "port port=" + port.number() + " protocol=" + port.protocol() + " accept' && firewall-cmd --reload"))
         .toList());
     if (active.stream().noneMatch(zone -> zone.contains("target: ACCEPT") && zone.contains("swarmd-gw"))) {
-      found.add(Finding.warn(SUBJECT, "firewalld has no zone for the bridge swarmd-gw: process tasks may reach nothing outside",
+      found.add(Finding.warn(SUBJECT, "firewalld has no zone for the bridge swarmd-gw: process tasks may have no outbound access",
           "firewall-cmd --permanent --zone=trusted --add-interface=swarmd-gw --add-interface=swarmd-ingress && "
               + "firewall-cmd --reload"));
     }
@@ -112,7 +112,8 @@ final class Firewalls {
       List<String> hooks = DROPPING.matcher(table).results().map(hook -> hook.group(1)).toList();
       if (hooks.contains("forward") && !table.contains("swarmd-")) {
         found.add(Finding.fail(SUBJECT, "the nftables table " + name.group(1) + " drops forwarded packets: published ports and "
-            + "the way out of tasks do not work", "add to its forward chain: iifname \"swarmd-*\" accept; ct status dnat accept; "
+            + "outbound traffic of tasks do not work",
+            "add to its forward chain: iifname \"swarmd-*\" accept; ct status dnat accept; "
             + "ct state established,related accept"));
       }
       ports.stream().filter(port -> hooks.contains("input") && !table.matches("(?s).*\\b" + port.number() + "\\b.*"))
@@ -124,6 +125,6 @@ final class Firewalls {
   }
 
   private static Finding closed(String firewall, Port port, String fix) {
-    return port.unusable(SUBJECT, firewall + " closes", "with the SUBNET of your nodes: " + fix);
+    return port.unusable(SUBJECT, firewall + " blocks", "with the SUBNET of your nodes: " + fix);
   }
 }

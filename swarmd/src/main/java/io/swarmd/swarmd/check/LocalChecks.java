@@ -51,8 +51,8 @@ final class LocalChecks {
     } catch (IllegalStateException away) {
       String fix = "install and start Docker or Podman, or name its socket with --engine-addr";
       return isNamed || options.executor.equals("docker")
-          ? Finding.fail("Engine", "none answers at " + address + ": this node takes no tasks", fix)
-          : Finding.warn("Engine", "none answers at " + address + ": tasks run as processes, not in containers", fix);
+          ? Finding.fail("Engine", "not reachable at " + address + ": this node cannot run tasks", fix)
+          : Finding.warn("Engine", "not reachable at " + address + ": tasks run as processes, not in containers", fix);
     }
   }
 
@@ -63,13 +63,13 @@ final class LocalChecks {
     List<Finding> found = new ArrayList<>(new LinuxKernel().abilities().missing().stream().map(LocalChecks::missing).toList());
     if (found.isEmpty()) {
       found.add(Finding.ok("kernel", "Linux " + System.getProperty("os.version") + " has VXLAN, bridges and policy routing"));
-      found.add(Finding.ok("nft", "nftables takes rules"));
+      found.add(Finding.ok("nft", "nftables accepts rules"));
     }
     if (!options.tunnel.isOff()) {
       try {
-        found.add(Finding.ok("WireGuard", "that of " + WireGuards.ofThisMachine().name()));
+        found.add(Finding.ok("WireGuard", "provided by " + WireGuards.ofThisMachine().name()));
       } catch (KernelRefusal none) {
-        found.add(Finding.warn("WireGuard", "none: this node takes no tasks of encrypted networks", none.getMessage()));
+        found.add(Finding.warn("WireGuard", "unavailable: this node cannot run tasks on encrypted networks", none.getMessage()));
       }
     }
     found.add(limits());
@@ -93,8 +93,8 @@ final class LocalChecks {
   /** Only for a node that does not run: else swarmd itself has them. */
   static List<Finding> freePorts(List<Port> ports) {
     List<Finding> taken = ports.stream().filter(port -> !isFree(port))
-        .map(port -> port.unusable("ports", "another program has",
-            "'ss -lnp sport = " + port.number() + "' shows it; a Docker Engine gives it up with 'docker swarm leave'")).toList();
+        .map(port -> port.unusable("ports", "another program uses",
+            "'ss -lnp sport = " + port.number() + "' shows it; a Docker Engine releases it with 'docker swarm leave'")).toList();
     return taken.isEmpty() ? List.of(Finding.ok("ports", "free: " + ports.toString().replaceAll("[\\[\\]]", ""))) : taken;
   }
 
@@ -124,7 +124,7 @@ final class LocalChecks {
       return disk(stateDirectory, store.type(), store.getUsableSpace(), syncTime(place));
     } catch (IOException unwritten) {
       return Finding.fail("disk", "cannot write to " + place + ": " + unwritten.getMessage(),
-          "make room there, or choose another --state-dir");
+          "free up space there, or choose another --state-dir");
     }
   }
 

@@ -51,7 +51,7 @@ final class RemoteChecks {
       socket.connect(new InetSocketAddress(host, manager.port()), CONNECT_MILLIS);
       found.add(certificate(socket).map(shown -> validity(manager, shown.getNotBefore().toInstant(),
           shown.getNotAfter().toInstant(), Instant.now())).orElseGet(() -> Finding.fail("manager",
-              manager + " answers, but not with TLS", "name the port that 'swarmctl cluster join-token worker' prints")));
+              manager + " responds, but not with TLS", "name the port that 'swarmctl cluster join-token worker' prints")));
       path(host, socket.getLocalAddress()).ifPresent(found::add);
     } catch (IOException unreached) {
       found.add(Finding.fail("manager", manager + " cannot be reached: " + unreached.getMessage(),
@@ -65,7 +65,7 @@ final class RemoteChecks {
   }
 
   static Finding validity(HostAndPort manager, Instant from, Instant until, Instant now) {
-    return !now.isBefore(from) && !now.isAfter(until) ? Finding.ok("manager", manager + " answers")
+    return !now.isBefore(from) && !now.isAfter(until) ? Finding.ok("manager", manager + " is reachable")
         : Finding.fail("clock", "it is " + now.toString().replaceAll("\\.\\d+", "") + " here, but the certificate of " + manager
             + " is valid from " + from + " to " + until, "set the clocks of both machines");
   }
@@ -77,12 +77,12 @@ final class RemoteChecks {
       @Override
       public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
         shown.add(chain[0]);
-        throw new CertificateException("only read");
+        throw new CertificateException("the certificate is only inspected");
       }
 
       @Override
       public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        throw new CertificateException("no server");
+        throw new CertificateException("not a server");
       }
 
       @Override
@@ -116,7 +116,7 @@ final class RemoteChecks {
   static Finding mtu(String host, String link, int mtu, IntPredicate passes) {
     if (passes.test(mtu)) {
       return mtu >= LEAST_MTU ? Finding.ok("MTU", "packets of " + mtu + " bytes reach " + host)
-          : Finding.warn("MTU", link + " has an MTU of " + mtu + ", too little for IPv6 in overlay networks",
+          : Finding.warn("MTU", link + " has an MTU of " + mtu + ", too small for IPv6 in overlay networks",
               "raise it to " + LEAST_MTU + " or more");
     }
     int good = SMALL;
@@ -130,7 +130,8 @@ final class RemoteChecks {
       }
     }
     return Finding.fail("MTU", link + " has an MTU of " + mtu + ", but only packets of " + good + " bytes reach " + host
-        + ": large answers of tasks may get lost", "ip link set " + link + " mtu " + good + ", and keep that in its settings");
+        + ": large responses from tasks may be lost", "ip link set " + link + " mtu " + good
+        + ", and make the setting persistent");
   }
 
   /** A port that nobody listens on yet is no fault, and a firewall that drops packets is silent. */
@@ -157,6 +158,6 @@ final class RemoteChecks {
     }
     return Ping.isAnswered(inner, peer.mtu()) ? Finding.ok("nodes", "overlay traffic gets to " + peer.machine() + " and back")
         : Finding.fail("MTU", "only small packets of tasks get to " + peer.machine() + " and back",
-            "give both nodes an MTU that the network between them carries");
+            "set an MTU on both nodes that the network between them supports");
   }
 }

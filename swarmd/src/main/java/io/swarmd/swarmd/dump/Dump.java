@@ -24,15 +24,15 @@ import picocli.CommandLine.Parameters;
  * JSON. Corresponds to SwarmKit's swarm-rafttool (control sheet, section 20).
  */
 @Command(name = "swarmd dump", sortOptions = false, usageHelpAutoWidth = true, description = {
-    "Shows what lies in the state directory of a stopped manager, or of a copy, as lines of JSON.",
-    "Without --redact the output holds secrets and keys in clear."})
+    "Print the state directory of a stopped manager, or a copy of it, as JSON lines.",
+    "Without --redact, the output contains secrets and keys in plain text."})
 public final class Dump {
 
   /** What to print. */
   enum Subject { log, snapshot, object }
 
-  @Parameters(index = "0", paramLabel = "log|snapshot|object", description = "The log's entries, the newest snapshot, or "
-      + "the objects as the whole log leaves them")
+  @Parameters(index = "0", paramLabel = "log|snapshot|object", description =
+      "Print the log entries, the latest snapshot, or the objects after replaying the whole log")
   Subject subject;
 
   @Parameters(index = "1", arity = "0..1", paramLabel = "TYPE", description = "With object: cluster, "
@@ -42,23 +42,23 @@ public final class Dump {
   @Option(names = {"-d", "--state-dir"}, paramLabel = "DIR", description = "State directory (default ${DEFAULT-VALUE})")
   Path stateDirectory = Path.of("/var/lib/swarmd");
 
-  @Option(names = "--unlock-key", paramLabel = "KEY", description = "The key that unlocks a locked manager's keys")
+  @Option(names = "--unlock-key", paramLabel = "KEY", description = "Unlock key of a locked manager")
   String unlockKey = "";
 
-  @Option(names = "--redact", description = "Leave out what may be secret: data of secrets and configs, "
-      + "environments, options of drivers, passwords, tokens and keys")
+  @Option(names = "--redact", description =
+      "Omit sensitive data: secret and config data, environment variables, driver options, passwords, tokens and keys")
   boolean redact;
 
-  @Option(names = "--start", paramLabel = "INDEX", description = "With log: the first entry")
+  @Option(names = "--start", paramLabel = "INDEX", description = "With log: index of the first entry")
   long start;
 
-  @Option(names = "--end", paramLabel = "INDEX", description = "With log: the last entry (default the log's last)")
+  @Option(names = "--end", paramLabel = "INDEX", description = "With log: index of the last entry (default: end of the log)")
   long end = Long.MAX_VALUE;
 
-  @Option(names = "--id", paramLabel = "ID", description = "With object: only the one of this id")
+  @Option(names = "--id", paramLabel = "ID", description = "With object: filter by ID")
   String id = "";
 
-  @Option(names = "--name", paramLabel = "NAME", description = "With object: only those of this name")
+  @Option(names = "--name", paramLabel = "NAME", description = "With object: filter by name")
   String name = "";
 
   @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help and exit")

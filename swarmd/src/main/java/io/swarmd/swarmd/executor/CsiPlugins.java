@@ -47,7 +47,7 @@ public final class CsiPlugins {
     try {
       return DriverFolder.open(folder);
     } catch (IOException unusable) {
-      throw new InvalidOption("--csi-dir: the folder " + folder + " cannot be used: " + unusable.getMessage());
+      throw new InvalidOption("--csi-dir: the directory " + folder + " cannot be used: " + unusable.getMessage());
     }
   }
 }

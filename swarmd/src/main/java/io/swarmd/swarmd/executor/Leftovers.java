@@ -30,7 +30,7 @@ public final class Leftovers {
   public static List<String> remove(StateDirectory directory) {
     List<String> removed = new ArrayList<>();
     removeProcesses(ExecutorChoice.records(directory.path()), "the tasks that were processes", removed);
-    removeProcesses(ExecutorChoice.doors(directory.path()), "the doors", removed);
+    removeProcesses(ExecutorChoice.doors(directory.path()), "the proxies", removed);
     StoredNode node = new StoredNode(directory.certificates());
     // The networks of this machine may belong to a node with another state directory.
     if (node.exists() && NodeNetworks.areLeft(new LinuxKernel(), node.id())) {

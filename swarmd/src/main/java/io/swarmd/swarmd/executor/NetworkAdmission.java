@@ -125,7 +125,7 @@ public record NetworkAdmission(Agent agent, String nodeId) {
       if (state == TaskState.RUNNING_VALUE) {
         return task.get().getNetworks(0).getNetwork().getSpec().getAnnotations().getName();
       }
-      awaited = task.isEmpty() ? "its address from the managers" : "the Engine of this node to make it";
+      awaited = task.isEmpty() ? "its address from the managers" : "the Engine of this node to create it";
       pause(LOOK_MILLIS);
     }
     throw new Failure(503, refusal(network) + "it waited for " + awaited + " for " + SECONDS + " s");

@@ -118,7 +118,7 @@ public final class Networks {
 
   /** Also logs the reason that users see in the node's labels. */
   static TaskNetworks without(String reason) {
-    log.info("this node carries no overlay networks and published ports: {}", reason);
+    log.info("this node does not support overlay networks or published ports: {}", reason);
     return new NoNetworks(reason);
   }
 
@@ -132,7 +132,7 @@ public final class Networks {
     try {
       carried.ifPresent(NodeNetworks::erase);
     } catch (IllegalStateException stuck) {
-      log.warn("networks of this node may be left: {}", stuck.getMessage());
+      log.warn("some networks of this node may not have been removed: {}", stuck.getMessage());
     }
   }
 }

@@ -50,7 +50,7 @@ final class OutsideEndpoint implements Supplier<String> {
     try {
       found = new HostAndPort(InetAddress.getByName(name.host()).getHostAddress(), name.port()).toString();
     } catch (UnknownHostException unknown) {
-      log.warn("--tunnel-addr: the name {} is not found", name.host());
+      log.warn("--tunnel-addr: cannot resolve {}", name.host());
     }
   }
 }

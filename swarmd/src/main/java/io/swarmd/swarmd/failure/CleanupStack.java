@@ -22,7 +22,7 @@ public final class CleanupStack {
       try {
         made.pop().close();
       } catch (Exception second) {
-        log.debug("ending what is not used", second);
+        log.debug("cleanup of unused resources failed", second);
       }
     }
   }

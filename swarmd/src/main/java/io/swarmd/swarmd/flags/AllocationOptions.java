@@ -20,16 +20,16 @@ public final class AllocationOptions {
   private static final Pattern RANGE = Pattern.compile("([0-9]{1,5})-([0-9]{1,5})");
 
   @Option(names = "--published-port-range", paramLabel = "FIRST-LAST",
-      description = "Ports chosen for services that name none (default ${DEFAULT-VALUE})")
+      description = "Range of automatically assigned published ports (default ${DEFAULT-VALUE})")
   String publishedPortRange =
       PortRules.DEFAULTS.automaticFirst() + "-" + PortRules.DEFAULTS.automaticLast();
 
   @Option(names = "--forbidden-ports", paramLabel = "PORT", split = ",",
-      description = "Ports that no service may publish on every node")
+      description = "Ports that services may not publish on all nodes")
   List<String> forbiddenPorts = List.of();
 
   @Option(names = "--excluded-subnets", paramLabel = "CIDR", split = ",",
-      description = "Addresses that networks get only by naming their subnet")
+      description = "Subnets to exclude from automatic allocation")
   List<String> excludedSubnets = List.of();
 
   /** @throws InvalidOption with one line for the user */
@@ -49,17 +49,17 @@ public final class AllocationOptions {
       }
     }
     throw new InvalidOption("--published-port-range: '" + publishedPortRange
-        + "' is no range of ports, as 30000-32767 is one");
+        + "' is not a port range such as 30000-32767");
   }
 
   private static int port(String text) {
     return Optional.of(text).filter(digits -> digits.matches("[0-9]{1,5}")).map(Integer::parseInt)
         .filter(port -> port >= 1 && port <= PortRules.LAST)
-        .orElseThrow(() -> new InvalidOption("--forbidden-ports: '" + text + "' is no port: ports are 1 to 65535"));
+        .orElseThrow(() -> new InvalidOption("--forbidden-ports: '" + text + "' is not a port from 1 to 65535"));
   }
 
   private static Subnet subnet(String text) {
     return Subnet.parse(text).filter(Subnet::isIpv4).orElseThrow(() ->
-        new InvalidOption("--excluded-subnets: '" + text + "' is no IPv4 subnet, as 10.1.0.0/16 is one"));
+        new InvalidOption("--excluded-subnets: '" + text + "' is not an IPv4 subnet such as 10.1.0.0/16"));
   }
 }

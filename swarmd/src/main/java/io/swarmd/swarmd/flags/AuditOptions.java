@@ -8,7 +8,8 @@ import picocli.CommandLine.Option;
 public final class AuditOptions {
 
   @Option(names = "--audit-syslog", paramLabel = "ADDRESS",
-      description = "Where a manager also sends the audit log: udp://HOST[:PORT], tcp://HOST[:PORT] or unix:///dev/log")
+      description =
+      "Syslog server that also receives this manager's audit log: udp://HOST[:PORT], tcp://HOST[:PORT] or unix:///dev/log")
   String syslog = "";
 
   /**

@@ -59,8 +59,8 @@ public final class ClientTrust {
     warnOfKey("--web-tlscacert", viewers);
     for (X509Certificate ruler : rulers.map(file -> certificates("--tlscacert", file)).orElse(List.of())) {
       if (roots.stream().anyMatch(root -> root.getPublicKey().equals(ruler.getPublicKey()))) {
-        throw new InvalidOption("--web-tlscacert: " + viewers + " has an authority of --tlscacert, whose certificates open the "
-            + "Docker API: sign those for viewing by another one");
+        throw new InvalidOption("--web-tlscacert: " + viewers + " contains a CA of --tlscacert, whose certificates grant access "
+            + "to the Docker API: sign viewer certificates with another CA");
       }
       roots.add(ruler);
     }
@@ -149,7 +149,7 @@ public final class ClientTrust {
   /** Only the certificates in the file are used and none of it is sent to others; but whoever has the file may still share it. */
   private static void warnOfKey(String flag, Path file) {
     if (CertificateText.holdsKey(read(flag, file))) {
-      log.warn("{}: {} holds a private key too: keep it in a file of its own, as clients need the certificates only",
+      log.warn("{}: {} also contains a private key: keep it in a separate file, as clients need only the certificates",
           flag, file);
     }
   }

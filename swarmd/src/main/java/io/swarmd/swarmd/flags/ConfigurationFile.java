@@ -74,7 +74,7 @@ public final class ConfigurationFile {
   private static String word(String place, String line) {
     Matcher flag = FLAG.matcher(line);
     if (!flag.matches()) {
-      throw new InvalidOption(place + "'" + line + "' is no flag: write one a line, such as --log-level info");
+      throw new InvalidOption(place + "'" + line + "' is not a flag: write one per line, such as --log-level info");
     }
     String value = PastedText.trimmed(withoutComment(place, line.substring(flag.end(1)), flag.group(2)));
     String word = value.isEmpty() ? flag.group(1) : flag.group(1) + "=" + value;
@@ -99,7 +99,7 @@ public final class ConfigurationFile {
     CommandSpec known = Options.reader(new Options()).getCommandSpec();
     SECOND_FLAG.matcher(rest).useTransparentBounds(true).region(unquoted, end).results().map(MatchResult::group)
         .filter(name -> known.findOption(name) != null).findFirst().ifPresent(name -> {
-          throw new InvalidOption(place + name + " is a second flag: write one a line");
+          throw new InvalidOption(place + name + " is a second flag: write one per line");
         });
     return rest.substring(from, end);
   }

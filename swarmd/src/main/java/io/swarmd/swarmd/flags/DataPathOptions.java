@@ -9,8 +9,8 @@ import picocli.CommandLine.Option;
 public final class DataPathOptions {
 
   @Option(names = "--data-path-addr", paramLabel = "HOST|INTERFACE",
-      description = "This machine's address for the traffic between tasks, or '" + DataPath.OFF + "' to carry none "
-          + "(default: the one other nodes know it by)")
+      description = "Address or interface for traffic between tasks, or '" + DataPath.OFF
+      + "' to disable overlay networks (default: the address that other nodes know this node by)")
   public String address = "";
 
   /** @throws InvalidOption when the machine has no such address */

@@ -27,27 +27,27 @@ public final class EngineApiOptions {
   private static final String TEAM = "team=";
 
   @Option(names = "--listen-engine-api", paramLabel = "ADDRESS",
-      description = "Where the docker command line reaches this node: unix:///PATH, fd:// for a socket of systemd, or "
-          + "tcp://HOST:PORT with --tlsverify; may be repeated. unix:///PATH,role=viewer only reads, and "
-          + "unix:///PATH,team=NAME has the rights of that team. Without a cluster the node then "
-          + "waits for 'docker swarm init' or 'join'")
+      description = "Address of the Docker API: unix:///PATH, fd:// for a systemd socket, or tcp://HOST:PORT with --tlsverify; "
+          + "may be repeated. unix:///PATH,role=viewer is read-only, and unix:///PATH,team=NAME has that team's permissions. A "
+          + "node without a cluster then waits for 'docker swarm init' or 'join'")
   List<String> listen = List.of();
 
   @Option(names = "--engine-api-group", paramLabel = "GROUP",
-      description = "Who may use that socket beside its owner")
+      description = "Group that may use the Docker API socket")
   String group = "";
 
   @Option(names = "--tlsverify",
-      description = "Ask docker clients and browsers on TCP for a certificate, and prove this node by its own")
+      description = "Use TLS and verify the certificates of docker clients and browsers on TCP")
   boolean tlsVerify;
 
-  @Option(names = "--tlscacert", paramLabel = "FILE", description = "Who signs the certificates of docker clients and browsers")
+  @Option(names = "--tlscacert", paramLabel = "FILE", description =
+      "CA that signs the certificates of docker clients and browsers")
   Path authority;
 
-  @Option(names = "--tlscert", paramLabel = "FILE", description = "The certificate docker clients and browsers are shown")
+  @Option(names = "--tlscert", paramLabel = "FILE", description = "TLS certificate presented to docker clients and browsers")
   Path certificate;
 
-  @Option(names = "--tlskey", paramLabel = "FILE", description = "The key of that certificate")
+  @Option(names = "--tlskey", paramLabel = "FILE", description = "Private key of the TLS certificate")
   Path key;
 
   public boolean isAsked() {
@@ -87,7 +87,7 @@ public final class EngineApiOptions {
       }
       if (address.startsWith(TCP) && (!tlsVerify || authority == null || certificate == null || key == null)) {
         throw new InvalidOption("--listen-engine-api: " + address + " needs --tlsverify with --tlscacert, --tlscert and "
-            + "--tlskey: whoever reaches it without could do anything to the cluster");
+            + "--tlskey: otherwise anyone who can reach it has full control of the cluster");
       }
       if (address.startsWith(TCP)) {
         hostAndPort(address);

@@ -11,10 +11,10 @@ public final class InstalledOptions {
   private static final Path INSTALLED = Path.of("/etc/swarmd/swarmd.conf");
 
   @Option(names = "--config-file", paramLabel = "FILE",
-      description = "The flags of swarmd (default /etc/swarmd/swarmd.conf, if it exists)")
+      description = "Configuration file of swarmd (default /etc/swarmd/swarmd.conf, if it exists)")
   Path configurationFile;
 
-  @Option(names = {"-d", "--state-dir"}, paramLabel = "DIR", description = "State directory, in place of the one in that file")
+  @Option(names = {"-d", "--state-dir"}, paramLabel = "DIR", description = "State directory; overrides the configuration file")
   Path stateDirectory;
 
   /** The daemon's flags. */

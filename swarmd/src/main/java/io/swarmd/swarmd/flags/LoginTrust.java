@@ -33,7 +33,7 @@ final class LoginTrust implements X509TrustManager {
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    throw new CertificateException("this is the trust of a server");
+    throw new CertificateException("this trust manager verifies only clients");
   }
 
   @Override

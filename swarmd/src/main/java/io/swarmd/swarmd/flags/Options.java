@@ -32,8 +32,8 @@ import picocli.CommandLine.Spec;
 @Command(name = "swarmd", sortOptions = false, usageHelpAutoWidth = true,
     description = {
     "Runs one member of a swarm: a manager, a worker, or both.",
-    "'swarmd check' says what this machine lacks. 'swarmd leave' takes a node out of its swarm, 'swarmd clean' removes what a "
-    + "stopped one left behind, and 'swarmd dump' shows a stopped manager's state. Each has --help."})
+    "'swarmd check' checks this machine's prerequisites. 'swarmd leave' removes a node from its swarm, 'swarmd clean' cleans up "
+        + "after a stopped node, and 'swarmd dump' prints a stopped manager's state. Each has --help."})
 public final class Options {
 
   private static final String ANYWHERE = "0.0.0.0";
@@ -44,7 +44,7 @@ public final class Options {
   CommandSpec command;
 
   @Option(names = "--config-file", paramLabel = "FILE",
-      description = "Read flags from this file too, one a line; those of the command line count")
+      description = "Read additional flags from this file, one per line; the command line takes precedence")
   public Path configurationFile;
 
   @Option(names = {"-d", "--state-dir"}, paramLabel = "DIR", description = "State directory (default ${DEFAULT-VALUE})")
@@ -66,42 +66,42 @@ public final class Options {
   public String joinAddress = "";
 
   @Option(names = "--join-token", paramLabel = "TOKEN",
-      description = "The token that admits this node, as a worker or as a manager")
+      description = "Token for joining the swarm as a worker or manager")
   public String joinToken = "";
 
   @Option(names = "--availability", paramLabel = "WORD",
-      description = "Whether a new node takes tasks: active, pause or drain (default ${DEFAULT-VALUE})")
+      description = "Availability of a new node: active, pause or drain (default ${DEFAULT-VALUE})")
   String availability = "active";
 
-  @Option(names = "--hostname", paramLabel = "NAME", description = "Name to report instead of the machine's own")
+  @Option(names = "--hostname", paramLabel = "NAME", description = "Override the reported host name")
   public String hostname = "";
 
   @Option(names = "--executor", paramLabel = "KIND",
-      description = "What runs tasks: auto, process, docker or hollow (default ${DEFAULT-VALUE})")
+      description = "Task executor: auto, process, docker or hollow (default ${DEFAULT-VALUE})")
   public String executor = "auto";
 
   /** Not a flag: a program that embeds the node runs the tasks itself, whatever {@link #executor} is. */
   public Optional<TaskExecutor> ownExecutor = Optional.empty();
 
   @Option(names = "--engine-addr", paramLabel = "ADDRESS",
-      description = "Address of the Docker Engine or Podman that runs containers; one that is named is waited for (default "
-          + DefaultEngineAddress.DOCKER + ", or " + DefaultEngineAddress.PODMAN + " where only that exists)")
+      description = "Address of the Docker Engine or Podman that runs containers; if set, swarmd waits for it (default "
+          + DefaultEngineAddress.DOCKER + ", or " + DefaultEngineAddress.PODMAN + " if only that exists)")
   public String namedEngine = "";
 
   private volatile Optional<String> foundEngine = Optional.empty();
 
   @Option(names = "--csi-dir", paramLabel = "DIR",
-      description = "Where CSI plugins listen that are no plug-ins of the Engine, each at NAME/csi.sock (default "
-          + "/run/swarmd-csi)")
+      description =
+      "Socket directory of CSI plugins that are not Engine plugins, each at NAME/csi.sock (default /run/swarmd-csi)")
   public Path csiDirectory;
 
   @Option(names = "--secret-driver-dir", paramLabel = "DIR",
-      description = "Where secret drivers listen that are no plug-ins of the Engine, each at NAME.sock or NAME/NAME.sock "
+      description = "Socket directory of secret drivers that are not Engine plugins, each at NAME.sock or NAME/NAME.sock "
           + "(default /run/swarmd-secret-drivers)")
   public Path secretDriverDirectory = Path.of("/run/swarmd-secret-drivers");
 
   @Option(names = "--live-restore",
-      description = "Leave tasks running when the daemon is stopped, for the next start to take up")
+      description = "Keep tasks running when the daemon stops, and reattach to them at the next start")
   public boolean liveRestore;
 
   @Option(names = "--heartbeat-tick", paramLabel = "TICKS",
@@ -146,14 +146,15 @@ public final class Options {
   @Mixin
   public TakeOverOptions takeOver = new TakeOverOptions();
 
-  @Option(names = "--autolock", description = "Lock the keys of a new cluster's managers: they start with an unlock key only")
+  @Option(names = "--autolock", description =
+      "Enable manager autolocking for a new cluster: managers need the unlock key to start")
   public boolean autolock;
 
-  @Option(names = "--unlock-key", paramLabel = "KEY", description = "The key that unlocks this manager's keys: SWMKEY-1-...")
+  @Option(names = "--unlock-key", paramLabel = "KEY", description = "Unlock key of a locked manager: SWMKEY-1-...")
   String unlockKey = "";
 
   @Option(names = "--external-ca", paramLabel = "SPEC",
-      description = "Who signs a new cluster's certificates: protocol=cfssl,url=https://HOST:PORT/PATH; may be repeated")
+      description = "External CA for a new cluster: protocol=cfssl,url=https://HOST:PORT/PATH; may be repeated")
   public List<String> externalCa = List.of();
 
   @Option(names = "--generic-node-resources", paramLabel = "LIST",
@@ -174,7 +175,7 @@ public final class Options {
     try {
       List<GenericResource> resources = GenericResourceText.parse(genericNodeResources == null ? "" : genericNodeResources);
       if (resources.stream().distinct().count() < resources.size()) {
-        throw new IllegalArgumentException("a name is there twice");
+        throw new IllegalArgumentException("duplicate name");
       }
       return resources;
     } catch (IllegalArgumentException wrong) {

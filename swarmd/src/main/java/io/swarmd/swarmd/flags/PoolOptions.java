@@ -12,11 +12,11 @@ public final class PoolOptions {
   private static final int LONGEST_MASK = 29;
 
   @Option(names = "--default-addr-pool", paramLabel = "SUBNET", split = ",",
-      description = "Where a new cluster's networks get their subnets (default 10.0.0.0/8); may be repeated")
+      description = "Address pool for the subnets of a new cluster's networks (default 10.0.0.0/8); may be repeated")
   public List<String> addressPool = List.of();
 
   @Option(names = "--default-addr-pool-mask-length", paramLabel = "BITS",
-      description = "How large these subnets are (default 24)")
+      description = "Prefix length of subnets from the address pool (default 24)")
   public int maskLength;
 
   @Option(names = "--data-path-port", paramLabel = "PORT",
@@ -26,7 +26,7 @@ public final class PoolOptions {
   void check() {
     for (String pool : addressPool) {
       Subnet subnet = Subnet.parse(pool).filter(Subnet::isIpv4).orElseThrow(() -> new InvalidOption(
-          "--default-addr-pool: '" + pool + "' is no IPv4 subnet, as 10.1.0.0/16 is one"));
+          "--default-addr-pool: '" + pool + "' is not an IPv4 subnet such as 10.1.0.0/16"));
       int mask = subnet.prefixLength();
       if (maskLength != 0 && maskLength < mask) {
         throw new InvalidOption("--default-addr-pool-mask-length: " + subnet + " holds no subnet of " + maskLength

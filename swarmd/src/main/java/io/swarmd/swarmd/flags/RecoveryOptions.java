@@ -10,19 +10,19 @@ import picocli.CommandLine.Option;
 /** Flags for recovering a cluster that lost its majority or its data (docs/operate/recovery.md). */
 public final class RecoveryOptions {
 
-  @Option(names = "--force-new-cluster", description = "Go on alone from this manager's data, where a majority of the "
-      + "managers is lost; for one start only")
+  @Option(names = "--force-new-cluster", description =
+      "Create a single-manager cluster from this manager's data after quorum is lost; for one start only")
   public boolean forceNewCluster;
 
-  @Option(names = "--restore", paramLabel = "FILE", description = "Begin with the cluster in a backup, in an empty state "
-      + "directory")
+  @Option(names = "--restore", paramLabel = "FILE", description =
+      "Restore the cluster from a backup into an empty state directory")
   Path backup;
 
-  @Option(names = "--restore-key", paramLabel = "KEY", description = "The key that opens the backup: SWMKEY-1-...")
+  @Option(names = "--restore-key", paramLabel = "KEY", description = "Key that decrypts the backup: SWMKEY-1-...")
   String restoreKey = "";
 
-  @Option(names = "--late-renewal", paramLabel = "DAYS", description = "How long after the end of its certificate a worker "
-      + "still gets a new one from this manager; 0 for never (default ${DEFAULT-VALUE})")
+  @Option(names = "--late-renewal", paramLabel = "DAYS", description =
+      "Days after expiry during which this manager still renews a worker's certificate; 0 to disable (default ${DEFAULT-VALUE})")
   public int lateRenewal = (int) NodeCertificateService.LATE_RENEWAL.toDays();
 
   /** A backup file and the key that decrypts it. */
@@ -36,18 +36,16 @@ public final class RecoveryOptions {
   /** @throws InvalidOption with one line, when flags contradict each other */
   void check(boolean joining) {
     if (forceNewCluster && joining) {
-      throw new InvalidOption("--force-new-cluster goes on from this manager's own data: leave out --join-addr and "
-          + "--join-token");
+      throw new InvalidOption("--force-new-cluster uses this manager's own data: leave out --join-addr and --join-token");
     }
     if (backup != null && (joining || forceNewCluster)) {
-      throw new InvalidOption("--restore begins with what is in the backup: leave out --join-addr, --join-token and "
-          + "--force-new-cluster");
+      throw new InvalidOption("--restore starts from the backup: leave out --join-addr, --join-token and --force-new-cluster");
     }
     if (backup == null && !restoreKey.isEmpty()) {
-      throw new InvalidOption("--restore-key without --restore: name the backup it opens");
+      throw new InvalidOption("--restore-key without --restore: specify the backup to decrypt");
     }
     if (lateRenewal < 0) {
-      throw new InvalidOption("--late-renewal: " + lateRenewal + " is no number of days");
+      throw new InvalidOption("--late-renewal: " + lateRenewal + " is not a valid number of days");
     }
     backup();
   }

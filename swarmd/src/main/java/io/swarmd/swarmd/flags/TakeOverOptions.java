@@ -6,11 +6,11 @@ import picocli.CommandLine.Option;
 /** Flags for taking over a swarm of Docker Engines (docs/docker/move-from-docker.md). */
 public final class TakeOverOptions {
 
-  @Option(names = "--take-over", paramLabel = "DIRECTORY", description = "Go on with the swarm of Docker Engines whose last "
-      + "manager has this directory, usually /var/lib/docker/swarm; for one start only, with an empty state directory")
+  @Option(names = "--take-over", paramLabel = "DIRECTORY", description = "Take over a swarm of Docker Engines from its last "
+      + "manager's directory, usually /var/lib/docker/swarm; for one start only, with an empty state directory")
   public Path directory;
 
-  @Option(names = "--dry-run", description = "With --take-over: only show what is there and what will differ")
+  @Option(names = "--dry-run", description = "With --take-over: only show the swarm's contents and what will change")
   public boolean dryRun;
 
   public boolean isAsked() {
@@ -23,11 +23,10 @@ public final class TakeOverOptions {
    */
   void check(boolean elsewhere) {
     if (isAsked() && elsewhere) {
-      throw new InvalidOption("--take-over goes on with the swarm in that directory: leave out --join-addr, --join-token and "
-          + "--restore");
+      throw new InvalidOption("--take-over uses the swarm in that directory: leave out --join-addr, --join-token and --restore");
     }
     if (dryRun && !isAsked()) {
-      throw new InvalidOption("--dry-run without --take-over: name the directory to look into");
+      throw new InvalidOption("--dry-run without --take-over: specify the directory to inspect");
     }
   }
 }

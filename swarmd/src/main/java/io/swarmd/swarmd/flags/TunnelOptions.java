@@ -17,8 +17,8 @@ public final class TunnelOptions {
   private static final int MOST_PORT = 65_535;
 
   @Option(names = ADDRESS, paramLabel = "HOST[:PORT]",
-      description = "Where nodes of other sites reach this one for encrypted traffic, such as a router that forwards the UDP "
-          + "port, or '" + OFF + "' to encrypt nothing (default: its own address, if the managers see it there)")
+      description = "External address for encrypted traffic from other sites, such as a router that forwards the UDP port, or '"
+      + OFF + "' to disable encrypted traffic (default: this node's address, if the managers see it there)")
   public String address = "";
 
   @Option(names = "--tunnel-port", paramLabel = "PORT",

@@ -26,23 +26,23 @@ public final class WebOptions {
   private static final int SHORTEST_PASSWORD = 8;
 
   @Option(names = "--listen-web", paramLabel = "ADDRESS",
-      description = "Where a manager serves a web UI of the swarm: HOST:PORT, or a PORT of this machine only. Where others "
-          + "reach it, it needs --tlscert, --tlskey and --web-password-file or --web-login, or --tlsverify with --tlscacert")
+      description = "Address of a manager's web UI: HOST:PORT, or PORT for loopback only. A non-loopback address needs "
+          + "--tlscert, --tlskey and --web-password-file or --web-login, or --tlsverify with --tlscacert")
   String listen = "";
 
-  @Option(names = "--web-password-file", paramLabel = "FILE", description = "A file with the password that the page asks for")
+  @Option(names = "--web-password-file", paramLabel = "FILE", description = "File containing the web UI password")
   Path passwordFile;
 
-  @Option(names = "--web-tlscacert", paramLabel = "FILE", description = "Who signs certificates that only show the page: they "
-      + "neither open the Docker API nor change anything. Those of --tlscacert do")
+  @Option(names = "--web-tlscacert", paramLabel = "FILE", description =
+      "CA for read-only web UI certificates. Unlike those of --tlscacert, they allow neither Docker API access nor changes")
   Path viewers;
 
-  @Option(names = "--web-login", description = "Ask for neither a password nor a certificate: only users who log in at the "
-      + "provider of the access policy see the page")
+  @Option(names = "--web-login", description =
+      "Require web UI users to log in with the access policy's provider instead of a password or certificate")
   boolean login;
 
   @Option(names = "--web-changes",
-      description = "Let the page scale services, and drain and activate nodes; else it changes nothing")
+      description = "Allow changes from the web UI, such as scaling services and draining nodes (default: read-only)")
   boolean changes;
 
   public boolean isAsked() {
@@ -54,21 +54,21 @@ public final class WebOptions {
     if (!isAsked()) {
       if (passwordFile != null || changes || viewers != null || login) {
         throw new InvalidOption((changes ? "--web-changes" : login ? "--web-login"
-            : viewers != null ? "--web-tlscacert" : "--web-password-file") + " needs --listen-web, which serves the page");
+            : viewers != null ? "--web-tlscacert" : "--web-password-file") + " needs --listen-web, which enables the web UI");
       }
       return;
     }
     HostAndPort address = address();
     if (viewers != null && passwordFile != null) {
-      throw new InvalidOption("--web-tlscacert and --web-password-file: the page asks for one of them, give one");
+      throw new InvalidOption("--web-tlscacert and --web-password-file cannot be combined");
     }
     if (login && (viewers != null || passwordFile != null)) {
       throw new InvalidOption("--web-login and " + (viewers != null ? "--web-tlscacert" : "--web-password-file")
-          + ": the page asks for one of them, give one");
+          + " cannot be combined");
     }
     if (viewers != null && isLoopback(address)) {
-      throw new InvalidOption("--web-tlscacert: the page at " + address
-          + " is for this machine only and asks for no certificates");
+      throw new InvalidOption("--web-tlscacert: the web UI at " + address
+          + " is for this machine only and uses no client certificates");
     }
     if (!isLoopback(address)) {
       List<String> missing = new ArrayList<>();

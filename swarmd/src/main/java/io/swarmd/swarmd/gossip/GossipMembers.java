@@ -34,6 +34,7 @@ public final class GossipMembers {
 
   private static IpAddress address(String host) throws IOException {
     String found = InetAddress.getByName(host).getHostAddress();
-    return IpAddress.parse(found).orElseThrow(() -> new IOException(host + " is at " + found + ", which is no address"));
+    return IpAddress.parse(found)
+        .orElseThrow(() -> new IOException(host + " resolves to " + found + ", which is not a valid address"));
   }
 }

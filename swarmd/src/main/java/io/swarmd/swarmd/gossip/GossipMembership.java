@@ -51,7 +51,7 @@ final class GossipMembership {
     try {
       member = Optional.of(start.start(besideEngine, listener.get()));
     } catch (IOException taken) {
-      log.warn("Docker Engines do not learn from this node who is in their networks: {}", taken.getMessage());
+      log.warn("this node cannot announce network endpoints to Docker Engines: {}", taken.getMessage());
       waiting = true;
       loop.schedule(RETRY, () -> {
         waiting = false;

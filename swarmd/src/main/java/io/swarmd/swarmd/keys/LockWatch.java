@@ -79,7 +79,7 @@ public final class LockWatch {
     try {
       ClusterObject.in(view).map(KeyLock::of).ifPresent(wanted -> follow(wanted, isCurrent));
     } catch (IdentityException refused) {
-      log.error("the keys on this manager's disk do not follow the cluster's unlock key, next try in {} s: {}",
+      log.error("cannot apply the cluster's unlock key to the keys on this manager's disk, retrying in {} s: {}",
           RETRY.toSeconds(), refused.getMessage());
       retryAfter(RETRY);
     }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 
 /** {@code swarmd clean}. The packages run it before they are removed. */
 @Command(name = "swarmd clean", sortOptions = false, usageHelpAutoWidth = true, description = {
-    "Removes what a stopped swarmd left on this machine: tasks that are processes, packet rules, interfaces and namespaces.",
+    "Remove what a stopped swarmd left on this machine: process tasks, packet rules, interfaces and namespaces.",
     "The node stays in its swarm, and its next start creates its networks again."})
 public final class CleanCommand {
 

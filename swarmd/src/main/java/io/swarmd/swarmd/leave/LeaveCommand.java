@@ -22,15 +22,15 @@ import picocli.CommandLine.Option;
 
 /** {@code swarmd leave}: makes the node that runs on a state directory leave, or erases the directory if none runs. */
 @Command(name = "swarmd leave", sortOptions = false, usageHelpAutoWidth = true, description = {
-    "Leaves the swarm: this node's tasks end, its managers let go of it, its state is erased and its swarmd ends.",
-    "A manager leaves by force only; it is taken out of the managers first."})
+    "Leave the swarm: stop this node's tasks, remove it from the swarm, erase its state and stop swarmd.",
+    "A manager needs --force, and is demoted first."})
 public final class LeaveCommand {
 
   @Option(names = {"-d", "--state-dir"}, paramLabel = "DIR", description = "State directory (default ${DEFAULT-VALUE})")
   Path stateDirectory = Path.of("/var/lib/swarmd");
 
   @Option(names = {"-f", "--force"}, description =
-      "Also as a manager; and without a running swarmd, clean up and erase the state")
+      "Leave even as a manager; if swarmd is not running, clean up and erase the state")
   boolean force;
 
   @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help and exit")
@@ -62,7 +62,7 @@ public final class LeaveCommand {
       }
     } catch (StatusRuntimeException failed) {
       throw new IdentityException(failed.getStatus().getCode() == Status.Code.UNAVAILABLE
-          ? "swarmd ended before this node had left: 'swarmd leave --force -d " + stateDirectory + "' erases what is left"
+          ? "swarmd exited before this node had left: 'swarmd leave --force -d " + stateDirectory + "' erases what is left"
           : failed.getStatus().getDescription(), failed);
     } finally {
       channel.shutdownNow();

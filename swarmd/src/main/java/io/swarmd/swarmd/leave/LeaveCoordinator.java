@@ -107,11 +107,11 @@ public final class LeaveCoordinator {
     if (!node.beginEnd()) {
       throw new Refused("this node is stopping already");
     }
-    report.info("ending the tasks of this node");
+    report.info("stopping the tasks of this node");
     long seconds = END_TASKS_SECONDS + node.longestGrace().toSeconds();
-    ended(node.endTasks(), seconds).ifPresent(why -> report.warn("tasks did not end cleanly: " + why));
+    ended(node.endTasks(), seconds).ifPresent(why -> report.warn("tasks did not stop cleanly: " + why));
     if (!node.isManager()) {
-      report.info("taking leave of the managers");
+      report.info("notifying the managers");
       goodbye.accept(report);
     }
     report.info("erasing the state of this node");
@@ -126,8 +126,8 @@ public final class LeaveCoordinator {
     }
     report.info("leaving the managers");
     Optional<String> failure = manager.demote().or(() -> ended(node.becomesWorker(), DEMOTION_SECONDS));
-    failure.ifPresent(why -> report.warn("the other managers have not let go of this one and may count it as lost ("
-        + why + "): once a majority of them runs, look there with 'swarmctl node ls', then 'swarmctl node demote "
+    failure.ifPresent(why -> report.warn("the other managers have not removed this one and may count it as lost ("
+        + why + "): once they have quorum, check there with 'swarmctl node ls', then 'swarmctl node demote "
         + node.nodeId() + "' and 'swarmctl node rm " + node.nodeId() + "'"));
   }
 

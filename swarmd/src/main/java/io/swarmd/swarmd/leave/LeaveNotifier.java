@@ -89,6 +89,6 @@ public final class LeaveNotifier {
     }
     return Optional.of(code == Status.Code.UNIMPLEMENTED
         ? "the manager at " + address + " keeps nodes that left until they are removed"
-        : "the manager at " + address + " says: " + text);
+        : "the manager at " + address + " responded: " + text);
   }
 }

@@ -37,12 +37,12 @@ public final class StartUpMemory {
     try {
       // Only GNU's C library keeps freed memory.
       CFunction.named("malloc_trim")
-          .ifPresent(trim -> log.debug("the C library gave memory back: {}", trim.call(0, 0, 0)));
+          .ifPresent(trim -> log.debug("the C library released memory: {}", trim.call(0, 0, 0)));
       if (Files.isReadable(MAPPINGS)) {
         dropPagesOfFiles();
       }
     } catch (IOException | RuntimeException unable) {
-      log.debug("memory of the start stays", unable);
+      log.debug("cannot release startup memory", unable);
     }
   }
 

@@ -86,7 +86,7 @@ final class Leadership implements AutoCloseable {
       try {
         running.push(new Running(part.name(), part.start().apply(won)));
       } catch (RuntimeException failure) {
-        log.error("the leader's {} does not start", part.name(), failure);
+        log.error("the leader's {} failed to start", part.name(), failure);
       }
     }
   }
@@ -97,7 +97,7 @@ final class Leadership implements AutoCloseable {
       try {
         last.part().close();
       } catch (Exception failure) {
-        log.error("the leader's {} does not stop", last.name(), failure);
+        log.error("the leader's {} failed to stop", last.name(), failure);
       }
     }
   }

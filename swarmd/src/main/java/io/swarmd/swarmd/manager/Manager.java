@@ -268,7 +268,7 @@ public final class Manager implements AutoCloseable {
     successor().ifPresent(successor -> raft.group().transferLeadership(successor.raftId())
         .orTimeout(HAND_OVER_SECONDS, TimeUnit.SECONDS)
         .exceptionally(failure -> {
-          log.info("leadership is not handed over: {}", FailureMessage.of(failure));
+          log.info("leadership transfer failed: {}", FailureMessage.of(failure));
           return null;
         }).join());
   }
@@ -335,7 +335,7 @@ public final class Manager implements AutoCloseable {
     try {
       raft.close();
     } catch (IOException failed) {
-      log.warn("the replicated log does not close: {}", failed.getMessage());
+      log.warn("cannot close the replicated log: {}", failed.getMessage());
     }
     store.close();
     audit.close();

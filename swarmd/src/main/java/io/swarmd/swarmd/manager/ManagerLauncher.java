@@ -209,7 +209,7 @@ public record ManagerLauncher(Environment environment, Metrics metrics, Options 
         join.join(address, TIMEOUT).whenComplete((answer, failure) -> {
           asking.set(false);
           if (failure == null) {
-            log.info("this manager is known at {} from now on", address);
+            log.info("this manager's address is now {}", address);
           } else {
             log.warn("the address {} could not be sent to the other managers: {}", address, FailureMessage.of(failure));
           }

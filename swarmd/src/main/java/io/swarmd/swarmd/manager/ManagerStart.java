@@ -83,7 +83,7 @@ public final class ManagerStart {
   private void refuseWithoutRing() {
     if (data.holdsMember()) {
       throw new IdentityException("the data keys are missing in swarm-node.key, and the data in " + data.raft()
-          + " cannot be read without: bring the file back from a copy, or empty the state directory and join again");
+          + " cannot be read without them: restore the file from a copy, or empty the state directory and join again");
     }
   }
 

@@ -163,7 +163,7 @@ public final class ManagerSupervisor implements AutoCloseable {
   }
 
   private void startLater(Throwable failure) {
-    log.warn("the manager of this node does not start, next try in {} ms: {}", pause.toMillis(),
+    log.warn("the manager of this node failed to start, retrying in {} ms: {}", pause.toMillis(),
         FailureMessage.of(failure));
     retry = Optional.of(loop.schedule(pause, this::follow));
     Duration doubled = pause.multipliedBy(2);
@@ -213,7 +213,7 @@ public final class ManagerSupervisor implements AutoCloseable {
       stop();
     }, loop).orTimeout(CLOSE_SECONDS, TimeUnit.SECONDS)
         .exceptionally(failure -> {
-          log.warn("the manager does not stop: {}", FailureMessage.of(failure));
+          log.warn("the manager failed to stop: {}", FailureMessage.of(failure));
           return null;
         }).join();
     loop.close();

@@ -117,11 +117,11 @@ public record Restoration(ImportedCluster origin, String address) {
   }
 
   private NodeCredentials prepared(StateDirectory directory, RootCertificates roots, String clusterId, Instant now) {
-    String wanted = "put a manager's certificate of that authority, with the organization " + clusterId + ", and its key "
+    String wanted = "put a manager certificate from that CA, with the organization " + clusterId + ", and its key "
         + "into swarm-node.crt and swarm-node.key in " + directory.path().resolve(CERTIFICATES);
     if (!directory.certificates().hasNode()) {
-      throw new InvalidOption(origin.flag() + ": the cluster's certificates are signed by an external authority, whose key "
-          + "is not in " + origin + ": " + wanted);
+      throw new InvalidOption(origin.flag() + ": the cluster's certificates are signed by an external CA, whose key is not in "
+          + origin + ": " + wanted);
     }
     NodeCredentials self = directory.certificates().readNode(roots, now);
     if (self.role() != Role.MANAGER || !self.organization().equals(clusterId)) {

@@ -77,7 +77,7 @@ final class AgentEventHandler implements AgentListener {
     try {
       roots.adopt(bundle.toByteArray(), environment.now());
     } catch (IdentityException refused) {
-      log.warn("the managers' root certificates are not taken over: {}", refused.getMessage());
+      log.warn("the managers' root certificates were rejected: {}", refused.getMessage());
     }
   }
 

@@ -56,7 +56,7 @@ record Enrolment(Environment environment, EventLoop loop, StateDirectory directo
     checkRoots(files, !joinAddress.isEmpty());
     Optional<NodeCredentials> expired = expiredWorker(files);
     if (expired.isPresent()) {
-      log.info("this node's certificate ran out on {}: the managers are asked for a new one", expired.get().notAfter());
+      log.info("this node's certificate expired on {}: requesting a new one from the managers", expired.get().notAfter());
       return Waiting.await(new JoinClient(environment, loop, managers, files).comeBack(expired.get()));
     }
     return switch (StartingPoint.of(files, !joinAddress.isEmpty(), expiry, environment.now())) {
@@ -116,7 +116,7 @@ record Enrolment(Environment environment, EventLoop loop, StateDirectory directo
     if (Files.exists(member)) {
       throw new IdentityException("the node's certificate in " + directory.path().resolve("certificates")
           + " is incomplete, but a manager's data is in " + member.getParent()
-          + ": bring certificates and key back from a copy, or empty the state directory and join again");
+          + ": restore the certificates and key from a copy, or empty the state directory and join again");
     }
   }
 
@@ -131,8 +131,8 @@ record Enrolment(Environment environment, EventLoop loop, StateDirectory directo
   }
 
   private static void logLocked() {
-    log.info("this manager's keys are locked: have 'swarmctl cluster unlock-key default' show the unlock key, and keep "
-        + "it elsewhere, for no manager starts again without");
+    log.info("this manager's keys are locked: run 'swarmctl cluster unlock-key default' and store the unlock key elsewhere, as "
+        + "no manager can restart without it");
   }
 
   /**

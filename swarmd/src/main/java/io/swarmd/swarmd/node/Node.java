@@ -358,7 +358,7 @@ public final class Node implements AutoCloseable {
   /** Ends the node but not its tasks: the next start finds them again. */
   @Override
   public void close() {
-    end("tasks go on", agent::detach, () -> Duration.ZERO);
+    end("tasks keep running", agent::detach, () -> Duration.ZERO);
   }
 
   private void erase() {

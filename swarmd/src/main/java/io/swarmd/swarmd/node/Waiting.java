@@ -19,7 +19,7 @@ final class Waiting {
       throw FailureCause.of(failed) instanceof RuntimeException unchecked ? unchecked
           : new CompletionException(failed.getCause());
     } catch (InterruptedException givenUp) {
-      throw new IdentityException("the start of this node was given up", givenUp);
+      throw new IdentityException("the start of this node was cancelled", givenUp);
     }
   }
 }

@@ -122,7 +122,7 @@ public final class ReplicaService extends ReplicaGrpc.ReplicaImplBase {
         }
         out.flush();
       } catch (IOException impossible) {
-        throw new UncheckedIOException("a digest takes everything", impossible);
+        throw new UncheckedIOException("writing to a digest cannot fail", impossible);
       }
       return HexFormat.of().formatHex(digest.digest());
     }

@@ -73,11 +73,11 @@ final class DriverProtocol {
       throw new IOException(VisibleText.message(error.get().substring(0, Math.min(error.get().length(), LONGEST_ERROR))));
     }
     if (response.status() != OK) {
-      throw new IOException("it answered with status " + response.status());
+      throw new IOException("it responded with status " + response.status());
     }
     return answer.map(given -> new ProvidedSecret(
             given.value() == null ? ByteString.EMPTY : ByteString.copyFrom(given.value()), given.doNotReuse()))
-        .orElseThrow(() -> new IOException("its answer is no JSON object with a Value in base64"));
+        .orElseThrow(() -> new IOException("its response is not a JSON object with a Value in base64"));
   }
 
   private static Optional<Answer> parse(byte[] body) {

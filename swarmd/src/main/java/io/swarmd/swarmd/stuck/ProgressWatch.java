@@ -100,7 +100,7 @@ public final class ProgressWatch implements AutoCloseable {
     if (!stuck) {
       stuck = true;
       manager.serving(false);
-      log.error("the store has not gone forward for {} s: this manager serves nothing until it does",
+      log.error("the store has made no progress for {} s: this manager serves nothing until it does",
           STUCK_AFTER.toSeconds());
       ThreadStacks.lines().forEach(line -> log.error("while the store is stuck: {}", line));
     }
@@ -108,9 +108,9 @@ public final class ProgressWatch implements AutoCloseable {
       gaveUpAt = Optional.of(now);
       manager.giveUpLeadership().whenComplete((done, failure) -> {
         if (failure == null) {
-          log.warn("leadership is given up, as the store does not go forward");
+          log.warn("giving up leadership, as the store makes no progress");
         } else {
-          log.warn("leadership is kept, though the store does not go forward: {}", failure.getMessage());
+          log.warn("keeping leadership, although the store makes no progress: {}", failure.getMessage());
         }
       });
     }

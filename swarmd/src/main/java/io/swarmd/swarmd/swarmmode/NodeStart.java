@@ -35,7 +35,7 @@ final class NodeStart<T> {
   NodeStart(Attempt<T> attempt) {
     thread = Thread.ofVirtual().name("node-start").unstarted(() -> {
       try {
-        sleep(delay, new Failure(503, "the start of this node was given up"));
+        sleep(delay, new Failure(503, "the start of this node was cancelled"));
         outcome.complete(retry(attempt));
       } catch (RuntimeException | Error failure) {
         outcome.completeExceptionally(failure);

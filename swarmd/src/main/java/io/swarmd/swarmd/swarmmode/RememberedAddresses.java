@@ -50,7 +50,7 @@ final class RememberedAddresses {
     Map<String, String> before = Files.exists(daemons) ? read(daemons) : KnownAddress.isLocal(own) ? today : Map.of();
     Map<String, String> inForce = inForce(remembered, before, today, KnownAddress::isLocal);
     if (!inForce.equals(remembered)) {
-      log.info("this node was known by {}, and is by {} from now on, as swarmd was started with it", remembered, inForce);
+      log.info("this node's addresses change from {} to {}, as set by the flags of swarmd", remembered, inForce);
     }
     return inForce;
   }

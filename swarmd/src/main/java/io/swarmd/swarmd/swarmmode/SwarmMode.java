@@ -199,7 +199,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
     running.node().close();
     if (state == running) {
       failure.ifPresentOrElse(why -> {
-        log.error("the node ended, and starts again in {} s: {}", AFTER_END.toSeconds(), why);
+        log.error("the node stopped, restarting in {} s: {}", AFTER_END.toSeconds(), why);
         keepStarting(DaemonArguments.afterEnd(running.flags()), why, AFTER_END);
       }, () -> state = new Inactive());
     }

@@ -56,7 +56,7 @@ record Report(Path directory, EngineSwarm swarm) {
       faults.add("its Engine runs, and the latest changes may be missing here");
     }
     if (swarm.state().unfinished()) {
-      faults.add("the last change was never written whole, and is left out");
+      faults.add("the last change was only partly written, and is left out");
     }
     if (swarm.state().unsettled() > 0) {
       faults.add("the last " + count(swarm.state().unsettled(), "change") + " may not have been accepted, and are left out");
@@ -78,8 +78,9 @@ record Report(Path directory, EngineSwarm swarm) {
     }
     List<Volume> volumes = all(Volume.class);
     if (!volumes.isEmpty()) {
-      lines.add("swarmd makes, attaches and deletes cluster volumes only through drivers on nodes that run swarmd, such as this "
-          + "machine: install there " + volumes.stream().map(volume -> DriverName.plain(volume.getSpec().getDriver().getName()))
+      lines.add("swarmd creates, attaches and deletes cluster volumes only through drivers on nodes that run swarmd, such as "
+          + "this machine: install there " + volumes.stream()
+          .map(volume -> DriverName.plain(volume.getSpec().getDriver().getName()))
               .distinct().sorted().collect(Collectors.joining(", ")));
     }
     String plugins = all(Service.class).stream().filter(service -> service.getSpec().getTask().hasGeneric())
@@ -98,7 +99,7 @@ record Report(Path directory, EngineSwarm swarm) {
           + swarm.others().stream().map(KnownManager::nodeId).collect(Collectors.joining(" ")));
     }
     if (!swarm.stillManagers().isEmpty()) {
-      lines.add("  wait half a minute and look again: managers that were demoted are not yet workers: "
+      lines.add("  wait half a minute and check again: managers that were demoted are not yet workers: "
           + names(swarm.stillManagers()));
     }
     swarm.state().running().ifPresent(engine -> lines.add("  stop this Engine: " + engine.stop()));

@@ -49,12 +49,12 @@ class ConfigurationFileTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
-      "hostname web                  | , line 2: 'hostname web' is no flag: write one a line, such as --log-level info",
+      "hostname web                  | , line 2: 'hostname web' is not a flag: write one per line, such as --log-level info",
       "--hostnam web                 | , line 2: Unknown option: '--hostnam=web'",
       "--election-tick soon          | , line 2: Invalid value for option '--election-tick': 'soon' is not an int",
       "--hostname                    | , line 2: Missing required parameter for option '--hostname' (NAME)",
-      "--hostname m1 --live-restore  | , line 2: --live-restore is a second flag: write one a line",
-      "--live-restore --hostname=m1  | , line 2: --hostname is a second flag: write one a line",
+      "--hostname m1 --live-restore  | , line 2: --live-restore is a second flag: write one per line",
+      "--live-restore --hostname=m1  | , line 2: --hostname is a second flag: write one per line",
       "--hostname # the first        | , line 2: Missing required parameter for option '--hostname' (NAME)",
       "--help                        | , line 2: --help is for the command line only",
       "--config-file other           | , line 2: --config-file is for the command line only",

@@ -44,20 +44,19 @@ class OptionsTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
-      "--generic-node-resources=gpu=a,gpu=a | --generic-node-resources: a name is there twice",
+      "--generic-node-resources=gpu=a,gpu=a | --generic-node-resources: duplicate name",
       "--generic-node-resources=gpu=-1    | --generic-node-resources: could not parse GenericResource: cannot ask for negative"
           + " resource gpu",
       "--listen-remote-api=nowhere        | --listen-remote-api: invalid address nowhere: expected host:port",
       "--advertise-remote-api=a:b         | --advertise-remote-api: invalid address a:b: expected host:port",
       "--engine-api-group=nosuchgroup     | --engine-api-group: there is no group nosuchgroup on this machine",
-      "--late-renewal=-1                  | --late-renewal: -1 is no number of days",
+      "--late-renewal=-1                  | --late-renewal: -1 is not a valid number of days",
       "--advertise-remote-api=0.0.0.0:42  | --advertise-remote-api: others cannot connect to 0.0.0.0:42: "
           + "give this machine's own address and its port",
       "--advertise-remote-api=10.0.0.1:0  | --advertise-remote-api: others cannot connect to 10.0.0.1:0: "
           + "give this machine's own address and its port",
       "--join-addr=host:99999             | --join-addr: invalid address host:99999: a port is between 0 and 65535",
-      "--unlock-key=SWMKEY-1-x            | --unlock-key: invalid key string: it has 10 characters in place of 52, "
-          + "copy it whole",
+      "--unlock-key=SWMKEY-1-x            | --unlock-key: invalid key string: it has 10 characters instead of 52, copy it whole",
       "--external-ca=url=https://a/b       | --external-ca: the external-ca option needs a protocol= parameter",
       "--external-ca=protocol=cfssl,url=x  | --external-ca: invalid external CA URL 'x': "
           + "expected https://host[:port]/path",
@@ -75,10 +74,10 @@ class OptionsTest {
       "--tunnel-addr=0.0.0.0               | --tunnel-addr: others cannot send to 0.0.0.0:51820: "
           + "give the address and port of this node's router",
       "--tunnel-port=70000                 | --tunnel-port must be from 1 to 65535",
-      "--published-port-range=40-30       | --published-port-range: '40-30' is no range of ports, as 30000-32767 is one",
-      "--published-port-range=0-70000     | --published-port-range: '0-70000' is no range of ports, as 30000-32767 is one",
-      "--forbidden-ports=22,ssh           | --forbidden-ports: 'ssh' is no port: ports are 1 to 65535",
-      "--excluded-subnets=fd00::/8        | --excluded-subnets: 'fd00::/8' is no IPv4 subnet, as 10.1.0.0/16 is one",
+      "--published-port-range=40-30       | --published-port-range: '40-30' is not a port range such as 30000-32767",
+      "--published-port-range=0-70000     | --published-port-range: '0-70000' is not a port range such as 30000-32767",
+      "--forbidden-ports=22,ssh           | --forbidden-ports: 'ssh' is not a port from 1 to 65535",
+      "--excluded-subnets=fd00::/8        | --excluded-subnets: 'fd00::/8' is not an IPv4 subnet such as 10.1.0.0/16",
       "--election-tick=1                  | --election-tick (1) must be greater than --heartbeat-tick (1), and both at least 1"})
   void whatIsMalformedIsRefusedWithItsFlag(String argument, String text) {
     assertThatThrownBy(() -> parsed(argument).check()).isInstanceOf(InvalidOption.class).hasMessage(text);

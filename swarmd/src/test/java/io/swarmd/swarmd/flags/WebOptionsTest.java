@@ -46,8 +46,8 @@ class WebOptionsTest {
     assertThat(settings("--listen-web", "8080", "--web-login").access()).isEqualTo(new Access.Provider());
     refused("--listen-web: others can reach 0.0.0.0:8443: add --tlscert and --tlskey", "--listen-web", "0.0.0.0:8443",
         "--web-login");
-    refused("--web-login needs --listen-web, which serves the page", "--web-login");
-    refused("--web-login and --web-password-file: the page asks for one of them, give one", "--listen-web", "8080",
+    refused("--web-login needs --listen-web, which enables the web UI", "--web-login");
+    refused("--web-login and --web-password-file cannot be combined", "--listen-web", "8080",
         "--web-login", "--web-password-file", "password");
   }
 
@@ -80,11 +80,11 @@ class WebOptionsTest {
     String several = Files.writeString(directory.resolve("several"), "one password\nanother one\n").toString();
     refused("--web-password-file: " + several + " holds several lines: one password is expected",
         "--listen-web", "8080", "--web-password-file", several);
-    refused("--web-changes needs --listen-web, which serves the page", "--web-changes");
-    refused("--web-tlscacert needs --listen-web, which serves the page", "--web-tlscacert", "ca.pem");
-    refused("--web-tlscacert: the page at 127.0.0.1:8080 is for this machine only and asks for no certificates",
+    refused("--web-changes needs --listen-web, which enables the web UI", "--web-changes");
+    refused("--web-tlscacert needs --listen-web, which enables the web UI", "--web-tlscacert", "ca.pem");
+    refused("--web-tlscacert: the web UI at 127.0.0.1:8080 is for this machine only and uses no client certificates",
         "--listen-web", "8080", "--web-tlscacert", "ca.pem");
-    refused("--web-tlscacert and --web-password-file: the page asks for one of them, give one",
+    refused("--web-tlscacert and --web-password-file cannot be combined",
         "--listen-web", "0.0.0.0:8443", "--web-tlscacert", "ca.pem", "--web-password-file", missing);
     refused("--listen-web: invalid address here: expected host:port or a port", "--listen-web", "here");
   }

@@ -89,7 +89,8 @@ class LeaveNotifierTest {
   void isSaidToAnotherManagerWhereOneDoesNotAnswer() throws IOException {
     Status leaderless = Status.UNKNOWN.withDescription("The swarm does not have a leader.");
     assertThat(farewell(manager(leaderless), manager(Status.OK), "nobody").removeNode(SELF)).isEmpty();
-    assertThat(farewell(manager(leaderless)).removeNode(SELF).orElseThrow()).endsWith("says: The swarm does not have a leader.");
+    assertThat(farewell(manager(leaderless)).removeNode(SELF).orElseThrow())
+        .endsWith("responded: The swarm does not have a leader.");
   }
 
   /** The node was removed before, or the first answer was lost. */

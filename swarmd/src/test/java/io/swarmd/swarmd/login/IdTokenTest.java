@@ -156,7 +156,7 @@ class IdTokenTest {
     fake.answer("/keys", "x".repeat(1024 * 1024 + 1));
     assertUnusable("1048576");
     fake.answer("/keys", "<html>");
-    assertUnusable("/keys does not answer with JSON");
+    assertUnusable("/keys did not return JSON");
     fake.answer(DISCOVERY, "{\"issuer\": \"other\"}");
     assertUnusable("the provider calls itself other");
     fake.answer(DISCOVERY, "{\"issuer\": \"%s\", \"jwks_uri\": \"ftp://127.0.0.1/keys\"}".formatted(fake.issuer()));
@@ -184,6 +184,6 @@ class IdTokenTest {
     fake.speak(FakeProvider.Dialect.ENTRA);
     assertThat(provider.check(with("_claim_names", Map.of("groups", "src1")), "", fake.accessToken()).getMissingGroups())
         .contains("left the groups out", "app roles");
-    assertThat(provider.check(fake.token(fake.claims()), "", "wrong").getMissingGroups()).contains("/userinfo answers with");
+    assertThat(provider.check(fake.token(fake.claims()), "", "wrong").getMissingGroups()).contains("/userinfo ");
   }
 }

@@ -71,8 +71,8 @@ class SecretDriversTest {
   @Test
   void failuresSayWhyAndRepeatNoValue() {
     assertThatThrownBy(() -> answered(500, "{\"Err\":\"sealed\"}")).hasMessageEndingWith("\"vault:latest\": sealed");
-    assertThatThrownBy(() -> answered(503, "hush")).hasMessageEndingWith("it answered with status 503");
-    assertThatThrownBy(() -> answered(200, "hush")).hasMessageEndingWith("is no JSON object with a Value in base64");
+    assertThatThrownBy(() -> answered(503, "hush")).hasMessageEndingWith("it responded with status 503");
+    assertThatThrownBy(() -> answered(200, "hush")).hasMessageEndingWith("is not a JSON object with a Value in base64");
   }
 
   @Test

@@ -80,7 +80,7 @@ public final class WebPage implements AutoCloseable {
 
   static WebPage start(Settings settings, Supplier<Optional<Channel>> manager, Duration linger) throws IOException {
     Managers own = new Managers(() -> manager.get().orElseThrow(
-        () -> new Failure(503, "this machine is no manager now: open the page of one")));
+        () -> new Failure(503, "this node is not a manager: open the web UI on a manager")));
     Managers managers = own.forUsers();
     WebStreams streams = new WebStreams(own);
     LiveSwarm swarm = new LiveSwarm(own, JsonNodeFactory.instance.objectNode().put("host", settings.host)

@@ -135,7 +135,7 @@ class WebPageTest {
     assertThat(visitor.get("/api/admitted", "Cookie", cookie).statusCode()).isEqualTo(200);
     apply(AccessPolicy.newBuilder().setOidc(OidcProvider.newBuilder().setIssuer("https://login.example.org")));
     assertThat(visitor.get("/api/admitted", "Cookie", cookie).body()).contains("log in first", "\"provider\":true");
-    assertThat(visitor.post("/api/login", password).body()).contains("the password opens nothing");
+    assertThat(visitor.post("/api/login", password).body()).contains("password login is disabled");
   }
 
   @Test
@@ -305,7 +305,7 @@ class WebPageTest {
     assertThat(visitor.get("/api/admitted", "Sec-Fetch-Site", "cross-site").statusCode()).isEqualTo(403);
     assertThat(visitor.get("/api/admitted", "Sec-Fetch-Site", "same-origin").statusCode()).isEqualTo(200);
     assertThat(TestClient.asking(page.port(), "/api/admitted", "evil.example:80")).startsWith("HTTP/1.1 403")
-        .contains("call it localhost");
+        .contains("open it as localhost");
     assertThat(TestClient.asking(page.port(), "/api/admitted", "localhost.evil.example")).startsWith("HTTP/1.1 403");
     for (String own : List.of("localhost:1", "127.0.0.1", "[::1]:80")) {
       assertThat(TestClient.asking(page.port(), "/api/admitted", own)).as(own).startsWith("HTTP/1.1 200");
@@ -343,7 +343,7 @@ class WebPageTest {
       assertThat(update.getSpec().getAnnotations().getLabelsMap())
           .containsEntry("swarmd.scale.cpu", "70").containsEntry("swarmd.scale.max", "9");
       assertThat(ServiceEntry.of(web.toBuilder().setSpec(update.getSpec()).build(), false))
-          .contains("\"scaleRule\":\"1 to 9 tasks at CPU 70%\"", "stays until its tasks have usage data");
+          .contains("\"scaleRule\":\"1 to 9 tasks at CPU 70%\"", "unchanged until its tasks have usage data");
     });
   }
 

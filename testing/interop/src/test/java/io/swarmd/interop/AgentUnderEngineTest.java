@@ -91,7 +91,7 @@ class AgentUnderEngineTest {
     await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(swarm.tasks("networked")).singleElement()
         .satisfies(task -> assertThat(task.getStatus().getErr()).contains("missing plugin on 1 node")));
     assertThat(engine.docker("node", "inspect", "--format", "{{index .Description.Engine.Labels "
-        + "\"swarmd.network.missing\"}}", node.getId()).orFail()).startsWith("its managers do not say who else");
+        + "\"swarmd.network.missing\"}}", node.getId()).orFail()).startsWith("its managers send no network state");
     swarm.removeAll();
     engine.docker("network", "rm", "across").orFail();
   }

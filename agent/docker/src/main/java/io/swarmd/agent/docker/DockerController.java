@@ -147,7 +147,7 @@ final class DockerController implements TaskController {
 
   private void requireWanted() {
     if (ending) {
-      throw new IllegalStateException("the task is being ended");
+      throw new IllegalStateException("the task is being stopped");
     }
   }
 
@@ -448,7 +448,7 @@ final class DockerController implements TaskController {
       ImagePull.LocalImage image = pull.await();
       Container made = find().orElseGet(() -> create(image));
       if (!made.isOfTask(wanted.task().getId())) {
-        throw new IllegalStateException("a container that this swarm did not make has the task's name: remove "
+        throw new IllegalStateException("a container that this swarm did not create has the task's name: remove "
             + made.id() + ", " + wanted.name());
       }
       if (made.isNew()) {
@@ -464,7 +464,7 @@ final class DockerController implements TaskController {
         return;
       }
       context.engine().api().ifPresent(api -> NewerOption.missing(asked, api, false).ifPresent(missing -> {
-        throw new IllegalStateException(missing + ", the Engine of this node speaks " + api);
+        throw new IllegalStateException(missing + ", this node's Engine supports " + api);
       }));
     }
 

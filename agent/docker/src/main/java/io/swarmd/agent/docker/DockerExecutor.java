@@ -340,7 +340,7 @@ public final class DockerExecutor implements TaskExecutor {
           client -> client.listContainersCmd().withShowAll(true).withLabelFilter(nodeLabel).exec())) {
         String taskId = container.getLabels().getOrDefault(TaskLabels.TASK_ID, "");
         if (!known.contains(taskId)) {
-          log.info("container {} of forgotten task {} is removed", container.getId(), taskId);
+          log.info("removing container {} of unknown task {}", container.getId(), taskId);
           context.remove(container.getId());
         }
       }
@@ -351,7 +351,7 @@ public final class DockerExecutor implements TaskExecutor {
         context.networks().sweep();
       }
     } catch (RuntimeException failure) {
-      log.warn("containers or networks of forgotten tasks may be left: {}", failure.getMessage());
+      log.warn("cannot clean up containers or networks of unknown tasks: {}", failure.getMessage());
     }
   }
 

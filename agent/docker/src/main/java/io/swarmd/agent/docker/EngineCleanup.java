@@ -114,6 +114,6 @@ public final class EngineCleanup {
 
   private static void warn(Throwable failure) {
     log.warn("containers or networks of the swarm may be left in the Engine: {}",
-        Objects.requireNonNullElse(failure.getMessage(), "it does not answer"));
+        Objects.requireNonNullElse(failure.getMessage(), "it does not respond"));
   }
 }

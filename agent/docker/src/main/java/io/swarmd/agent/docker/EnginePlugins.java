@@ -105,7 +105,7 @@ public final class EnginePlugins implements DriverSource {
       try {
         look();
       } catch (RuntimeException away) {
-        log.debug("plug-ins cannot be read: they are when the Engine is back", away);
+        log.debug("cannot list plugins; will retry when the Engine is back", away);
       }
     }
   }

@@ -149,7 +149,7 @@ final class ImagePull {
     if (!isHere()) {
       throw new IllegalStateException(MissingImage.text(image, reason(failure)), failure);
     }
-    log.info("image {} cannot be pulled, the one that is here is used: {}", image.text(), failure.getMessage());
+    log.info("cannot pull image {}, using the local copy: {}", image.text(), failure.getMessage());
     return asNamed();
   }
 
@@ -176,7 +176,7 @@ final class ImagePull {
             throw passing;
           } catch (RuntimeException failure) {
             requireSpace(failure);
-            log.info("image {} did not come from {}: {}", image.text(), source.getNodeName(), failure.getMessage());
+            log.info("cannot fetch image {} from {}: {}", image.text(), source.getNodeName(), failure.getMessage());
             if (!failedNodes.add(source.getNodeId())) {
               throw new TemporaryFailure(failure.getMessage(), failure);
             }

@@ -197,7 +197,7 @@ final class LocalNetworks {
     try {
       sweep();
     } catch (RuntimeException away) {
-      log.debug("networks of the cluster are swept once the Engine is back", away);
+      log.debug("cluster networks will be cleaned up when the Engine is back", away);
     }
   }
 

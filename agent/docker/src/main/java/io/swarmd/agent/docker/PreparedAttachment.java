@@ -88,7 +88,7 @@ public final class PreparedAttachment implements TaskController {
           .detach(task.getId()).orTimeout(PAUSE.toSeconds(), TimeUnit.SECONDS).join();
     } catch (CompletionException failure) {
       if (Status.fromThrowable(failure).getCode() != Status.Code.NOT_FOUND) {
-        throw new TemporaryFailure("an address cannot be given back yet: " + failure.getMessage(), failure);
+        throw new TemporaryFailure("cannot release an address yet: " + failure.getMessage(), failure);
       }
     }
   }

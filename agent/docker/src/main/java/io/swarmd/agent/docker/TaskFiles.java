@@ -81,7 +81,7 @@ final class TaskFiles {
             .withTarget(files.get(number).path()).withReadOnly(true));
       }
     } catch (IOException failure) {
-      throw new UncheckedIOException("the files of secrets and configs cannot be made: " + failure.getMessage(),
+      throw new UncheckedIOException("cannot create secret and config files: " + failure.getMessage(),
           failure);
     }
     return mounts;
@@ -104,7 +104,7 @@ final class TaskFiles {
           PackedFile content = unpack(file, payloads);
           unpacked += memory(content);
           if (unpacked > MOST_UNPACKED) {
-            throw new IllegalArgumentException("the folders of the task take more than " + (MOST_UNPACKED >> 20) + " MiB");
+            throw new IllegalArgumentException("the task's directories exceed " + (MOST_UNPACKED >> 20) + " MiB");
           }
           Unpacking.write(content, path);
         } else {
@@ -174,7 +174,7 @@ final class TaskFiles {
       Files.deleteIfExists(link);
       Files.createSymbolicLink(link, target);
     } catch (IOException failure) {
-      throw new UncheckedIOException("the link " + link + " cannot be made: " + failure.getMessage(), failure);
+      throw new UncheckedIOException("the link " + link + " cannot be created: " + failure.getMessage(), failure);
     }
   }
 

@@ -168,11 +168,11 @@ class DockerExecutorTest extends RealEngine {
         .setInterval(seconds(600)).setStartInterval(seconds(1)));
     List.of(volume, bind, check).forEach(node::assign);
     assertThat(node.await(volume, TaskState.REJECTED).getErr())
-        .isEqualTo("volume-subpath needs API 1.45, the Engine of this node speaks 1.41");
+        .isEqualTo("volume-subpath needs API 1.45, this node's Engine supports 1.41");
     assertThat(node.await(bind, TaskState.REJECTED).getErr())
-        .isEqualTo("bind-recursive=readonly needs API 1.44, the Engine of this node speaks 1.41");
+        .isEqualTo("bind-recursive=readonly needs API 1.44, this node's Engine supports 1.41");
     assertThat(node.await(check, TaskState.REJECTED).getErr())
-        .isEqualTo("health-start-interval needs API 1.44, the Engine of this node speaks 1.41");
+        .isEqualTo("health-start-interval needs API 1.44, this node's Engine supports 1.41");
     assertThat(node.describe().getEngine().getLabelsMap()).containsEntry(EngineApi.LABEL, "1.41");
   }
 
@@ -267,7 +267,7 @@ class DockerExecutorTest extends RealEngine {
     Task.Builder meanwhile = shell("sleep 600", spec -> spec.setStopGracePeriod(seconds(0)));
     node.assign(meanwhile);
     await().atMost(TIMEOUT).untilAsserted(() -> assertThat(node.status(meanwhile).getErr())
-        .startsWith("the Engine at " + engine.address() + " does not answer: "));
+        .startsWith("the Engine at " + engine.address() + " does not respond: "));
     assertThat(node.status(meanwhile).getState()).isEqualTo(TaskState.PREPARING);
     assertThat(node.status(stays).getState()).isEqualTo(TaskState.RUNNING);
     engine.start();
@@ -280,7 +280,7 @@ class DockerExecutorTest extends RealEngine {
   void anEngineThatIsNotThereIsToldInOneLine() {
     assertThatThrownBy(() -> DockerExecutor.open("unix://" + folder.path() + "/none.sock", "n"))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage("the Engine at unix://" + folder.path() + "/none.sock does not answer: No such file or directory");
+        .hasMessage("the Engine at unix://" + folder.path() + "/none.sock does not respond: No such file or directory");
   }
 
   @Test

@@ -211,12 +211,12 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
     String before = filled("a");
     way = parts -> new ByteArrayInputStream(parts, 0, parts.length - 40);
     Task.Builder task = assign("b", "a");
-    waits("b", task, "cannot copy volume " + volume + ": the copy broke off");
+    waits("b", task, "cannot copy volume " + volume + ": the copy was interrupted");
     way = parts -> {
       parts[2_000_000] ^= 1;
       return new ByteArrayInputStream(parts);
     };
-    waits("b", task, "the data was damaged on its way");
+    waits("b", task, "the data was damaged in transit");
 
     CountDownLatch halfway = new CountDownLatch(1);
     way = parts -> stuckHalfway(parts, halfway);

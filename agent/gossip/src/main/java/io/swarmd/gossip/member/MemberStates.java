@@ -80,7 +80,7 @@ final class MemberStates {
     Optional<Contact> known = roster.find(news.name());
     boolean moved = known.isPresent() && !known.get().address().equals(news.address());
     if (moved && known.get().health() != Health.LEFT) {
-      log.warn("{} is said to be at {}, and is at {}: another cluster's member, or a wrong --advertise-addr", news.name(),
+      log.warn("{} is reported at {} but known at {}: another cluster's member, or a wrong --advertise-addr", news.name(),
           news.address(), known.get().address());
     } else if (known.isEmpty() || moved || news.incarnation() > known.get().incarnation()) {
       Optional<Contact> former = roster.present(news.address()).filter(other -> !other.name().equals(news.name()));
@@ -151,7 +151,7 @@ final class MemberStates {
       log.info("{} at {} left", news.name(), contact.address());
       delegate.left(news.name());
     } else {
-      log.warn("{} at {} does not answer", news.name(), contact.address());
+      log.warn("{} at {} does not respond", news.name(), contact.address());
       delegate.failed(news.name());
     }
   }

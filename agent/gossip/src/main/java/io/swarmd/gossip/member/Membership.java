@@ -192,7 +192,7 @@ public final class Membership {
       if (answer instanceof PushPull theirs) {
         return merge(theirs);
       }
-      throw new IllegalStateException("no state in answer");
+      throw new IllegalStateException("no state in response");
     });
   }
 

@@ -169,7 +169,7 @@ final class Sockets implements Transport, AutoCloseable {
     try {
       datagrams.send(ByteBuffer.wrap(keyring.sealDatagram(datagram)), socketAddress(to));
     } catch (IOException unreachable) {
-      log.trace("nothing can be sent to {}", to, unreachable);
+      log.trace("cannot send to {}", to, unreachable);
     }
   }
 
@@ -177,7 +177,7 @@ final class Sockets implements Transport, AutoCloseable {
   public CompletableFuture<Message> ask(Address to, Message question) {
     return connect(to, frames -> {
       frames.write(keyring, question);
-      return frames.read(keyring).orElseThrow(() -> new IOException("no key opens the answer"));
+      return frames.read(keyring).orElseThrow(() -> new IOException("no key decrypts the response"));
     });
   }
 
@@ -205,7 +205,7 @@ final class Sockets implements Transport, AutoCloseable {
         T result = conversation.hold(new Frames(socket, nanos));
         loop.execute(() -> outcome.complete(result));
       } catch (IOException | Malformed | RuntimeException failure) {
-        log.debug("{} cannot be told by TCP: {}", to, failure.getMessage());
+        log.debug("cannot send to {} over TCP: {}", to, failure.getMessage());
         loop.execute(() -> outcome.completeExceptionally(failure));
       }
     });
@@ -282,7 +282,7 @@ final class Sockets implements Transport, AutoCloseable {
     private int leftMillis() throws IOException {
       long left = Duration.ofNanos(endNanos - nanos.getAsLong()).toMillis();
       if (left <= 0) {
-        throw new SocketTimeoutException("a message takes too long");
+        throw new SocketTimeoutException("timed out reading a message");
       }
       return (int) left;
     }
@@ -298,7 +298,7 @@ final class Sockets implements Transport, AutoCloseable {
         socket.setSoTimeout(leftMillis());
         int read = in.read(bytes, size, bytes.length - size);
         if (read < 0) {
-          throw new EOFException("a message is cut off");
+          throw new EOFException("truncated message");
         }
         size += read;
       }

@@ -35,7 +35,7 @@ final class UnknownSenders {
       }
       if (reportedNanos.size() < MOST) {
         reportedNanos.put(from, now);
-        log.debug("none of the cluster's keys opens what {} sends", from);
+        log.debug("no cluster key decrypts messages from {}", from);
         listener.accept(from);
       }
     }

@@ -83,7 +83,7 @@ final class Inbox {
       case NODE_EVENT -> node(NodeEvent.parseFrom(content), message);
       case NETWORK_EVENT -> network(NetworkEvent.parseFrom(content), message, bulk);
       case TABLE_EVENT -> table(TableEvent.parseFrom(content), message, bulk);
-      default -> log.debug("{} is no event", envelope.getType());
+      default -> log.debug("{} is not an event", envelope.getType());
     }
   }
 

@@ -77,7 +77,7 @@ public final class Envelopes {
 
   private void open(ByteBuffer in, int depth, List<Message> messages) throws Malformed {
     if (depth == DEEPEST) {
-      throw new Malformed("envelopes within envelopes");
+      throw new Malformed("envelopes are nested too deeply");
     }
     int type = type(in);
     switch (type) {
@@ -137,7 +137,7 @@ public final class Envelopes {
 
   private static void need(ByteBuffer in, long bytes) throws Malformed {
     if (in.remaining() < bytes) {
-      throw new Malformed("cut off");
+      throw new Malformed("truncated");
     }
   }
 
@@ -206,7 +206,7 @@ public final class Envelopes {
     private static ByteString rest(Unpacker unpacker, long length) throws Malformed {
       ByteBuffer rest = unpacker.rest();
       if (length > rest.remaining()) {
-        throw new Malformed("cut off");
+        throw new Malformed("truncated");
       }
       return ByteString.copyFrom(rest, (int) length);
     }
@@ -305,7 +305,7 @@ public final class Envelopes {
 
     private static void need(boolean right) throws Malformed {
       if (!right) {
-        throw new Malformed("cannot be expanded");
+        throw new Malformed("cannot be decompressed");
       }
     }
   }

@@ -49,7 +49,7 @@ record Fields(Map<String, Object> byName) {
   private <T> T get(String name, T otherwise) throws Malformed {
     Object value = byName.getOrDefault(name, otherwise);
     if (!otherwise.getClass().isInstance(value)) {
-      throw new Malformed(name + " is of another kind");
+      throw new Malformed(name + " has the wrong type");
     }
     return (T) value;
   }

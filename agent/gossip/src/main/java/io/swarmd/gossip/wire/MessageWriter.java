@@ -45,7 +45,7 @@ public final class MessageWriter {
       case Dead dead -> accusation(Type.DEAD, dead.from(), dead.incarnation(), dead.name());
       case PushPull state -> pushPull(state);
       case Refusal refusal -> new Packer(Type.ERROR).map(1).put("Error", refusal.reason());
-      case User user -> throw new IllegalArgumentException("has a form for each way");
+      case User user -> throw new IllegalArgumentException("user messages are encoded per transport");
     }).toBytes();
   }
 

@@ -68,7 +68,7 @@ final class Unpacker {
   /** Skips types that current messages do not use but later ones may. */
   private Object skipped(int form, int depth) throws Malformed {
     if (depth == DEEPEST) {
-      throw new Malformed("lists within lists");
+      throw new Malformed("values are nested too deeply");
     }
     if (form >= 0x90 && form <= 0x9F || form == 0xDC || form == 0xDD) {
       long count = form <= 0x9F ? form & 0xF : number(form == 0xDC ? 2 : 4);
@@ -118,7 +118,7 @@ final class Unpacker {
 
   private void need(long count) throws Malformed {
     if (count > in.remaining()) {
-      throw new Malformed("cut off");
+      throw new Malformed("truncated");
     }
   }
 }

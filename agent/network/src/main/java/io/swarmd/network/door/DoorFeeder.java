@@ -142,7 +142,7 @@ final class DoorFeeder {
     } catch (IOException | RuntimeException failure) {
       if (isLate && !closed && !failure.toString().equals(lastFailure)) {
         lastFailure = failure.toString();
-        log.warn("the door cannot be brought up to date: {}", failure.getMessage());
+        log.warn("cannot update the proxy: {}", failure.getMessage());
       }
       return false;
     }
@@ -161,8 +161,8 @@ final class DoorFeeder {
       DoorRoute route = known.door().routes().get(name);
       all.put(name, new Served(backend, route.getPort(), route.getNetworkIdsList().stream().limit(1)
           .map(id -> networkProblems.getOrDefault(id, ""))
-          .filter(problem -> !problem.isEmpty()).findFirst().map("a door cannot join the service's network: "::concat)
-          .or(() -> Optional.ofNullable(refused.get(name.split("/", 2)[0])).map("a door refuses the certificate; "::concat))
+          .filter(problem -> !problem.isEmpty()).findFirst().map("a proxy cannot join the service's network: "::concat)
+          .or(() -> Optional.ofNullable(refused.get(name.split("/", 2)[0])).map("a proxy rejects the certificate; "::concat))
           .orElse("")));
     });
     return all;

@@ -53,7 +53,7 @@ record HaproxySocket(Path path) {
 
   private static void await(Selector selector) throws IOException {
     if (selector.select(_ -> { }, SILENCE_MILLIS) == 0) {
-      throw new IOException("HAProxy does not answer");
+      throw new IOException("HAProxy does not respond");
     }
   }
 

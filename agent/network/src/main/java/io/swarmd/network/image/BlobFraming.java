@@ -74,7 +74,7 @@ final class BlobFraming {
         left = connection.readInt();
         over = left == 0;
         if (left < 0 || left > MAX_BYTES) {
-          throw new IOException("the other node sends something else than an image");
+          throw new IOException("the other node sent invalid image data");
         }
       }
       if (over) {

@@ -97,7 +97,7 @@ public final class DirectImages {
       }
       return address;
     } catch (IOException unreachable) {
-      log.debug("images go to other nodes through managers: {}", unreachable.getMessage());
+      log.debug("managers relay images to other nodes: {}", unreachable.getMessage());
       return "";
     }
   }
@@ -124,7 +124,7 @@ public final class DirectImages {
       } catch (ClosedChannelException over) {
         return;
       } catch (IOException failure) {
-        log.warn("another node's call for an image did not get through: {}", failure.getMessage());
+        log.warn("cannot accept an image connection from another node: {}", failure.getMessage());
         LockSupport.parkNanos(PAUSE.toNanos());
       }
     }
@@ -144,7 +144,7 @@ public final class DirectImages {
       answer.end();
     } catch (IOException | RuntimeException failure) {
       // The other node goes on through a manager, and hears the reason there.
-      log.debug("another node does not get all that it asked for: {}", failure.getMessage());
+      log.debug("image transfer to another node failed: {}", failure.getMessage());
     } finally {
       room.release();
     }

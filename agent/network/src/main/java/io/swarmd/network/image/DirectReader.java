@@ -69,7 +69,7 @@ final class DirectReader implements ClusterImages {
     synchronized (sources) {
       sources.remove(request.getPermit());
     }
-    log.info("image {} comes from node {} through a manager, as there is no direct way: {}", request.getImageDigest(),
+    log.info("image {} comes from node {} through a manager, as a direct transfer failed: {}", request.getImageDigest(),
         request.getNodeId(), reason.getMessage());
   }
 

@@ -48,7 +48,7 @@ final class LoopbackProxy {
           threads.execute(() -> connect(caller, server));
         }
       } catch (IOException closed) {
-        log.trace("a published port is given back", closed);
+        log.trace("a published port was released", closed);
       }
     }, threads);
   }
@@ -91,7 +91,7 @@ final class LoopbackProxy {
       }
       to.shutdownOutput();
     } catch (IOException broken) {
-      log.trace("one side left", broken);
+      log.trace("one side disconnected", broken);
     }
   }
 }

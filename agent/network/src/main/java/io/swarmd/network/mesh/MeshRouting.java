@@ -136,8 +136,8 @@ final class MeshRouting {
         }
       }
       if (!refused.isEmpty() && !refused.equals(refusal)) {
-        log.warn("published ports may not answer on this node: Docker's table {} drops what leads to them, and takes no rule"
-            + " of ours: {}", TABLE, refused);
+        log.warn("published ports may not answer on this node: Docker's table {} drops their traffic and rejects swarmd's "
+            + "rules: {}", TABLE, refused);
       }
       refusal = refused;
       return added;
@@ -155,7 +155,7 @@ final class MeshRouting {
     /** Returns why the table drops traffic to published ports, or an empty string when it does not. */
     String obstacle() {
       return refusal.isEmpty() ? ""
-          : "Docker's table " + TABLE + " drops what leads to them, and takes no rule of ours: " + refusal;
+          : "Docker's table " + TABLE + " drops their traffic and rejects swarmd's rules: " + refusal;
     }
 
     private boolean allow(Family family, Set<String> gateways) {

@@ -82,7 +82,7 @@ final class RuleWriter {
       try {
         change(before, new PublishedTable(family, before.common(), ports));
       } catch (KernelRefusal refusal) {
-        log.warn("ports of single tasks are published a little later: {}", refusal.getMessage());
+        log.warn("publishing host-mode ports is delayed: {}", refusal.getMessage());
       }
     }
   }

@@ -248,7 +248,7 @@ public final class NameServer implements NameService {
       } catch (NoSuchFileException first) {
         return ClusterNetworks.NOTHING;
       } catch (IOException damaged) {
-        LOG.warn("until a manager tells them, names of the cluster are unknown: {}", damaged.toString());
+        LOG.warn("cluster DNS names are unknown until a manager sends them: {}", damaged.toString());
         return ClusterNetworks.NOTHING;
       }
     }
@@ -272,7 +272,7 @@ public final class NameServer implements NameService {
         Path draft = Files.write(file.resolveSibling(file.getFileName() + ".new"), message(state).toByteArray());
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
       } catch (IOException failed) {
-        LOG.warn("names of the cluster will be unknown after a restart until a manager tells them: {}", failed.toString());
+        LOG.warn("after a restart, cluster DNS names will be unknown until a manager sends them: {}", failed.toString());
       }
     }
 

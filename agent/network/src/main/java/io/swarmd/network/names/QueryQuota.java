@@ -27,7 +27,7 @@ record QueryQuota(Upstream outside, Semaphore waiting) {
         try {
           work.run();
         } catch (RuntimeException failed) {
-          LOG.warn("a question for a name is not answered", failed);
+          LOG.warn("cannot answer a DNS query", failed);
         } finally {
           waiting.release();
         }

@@ -102,7 +102,7 @@ final class Receiver implements AutoCloseable {
     try {
       channel.close();
     } catch (IOException gone) {
-      LOG.debug("a socket of the resolver does not close: {}", gone.toString());
+      LOG.debug("cannot close a resolver socket: {}", gone.toString());
     }
   }
 

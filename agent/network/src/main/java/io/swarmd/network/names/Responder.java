@@ -74,7 +74,7 @@ final class Responder {
     try {
       channel.send(ByteBuffer.wrap(answer), client);
     } catch (IOException gone) {
-      LOG.debug("an answer does not reach {}: {}", client, gone.toString());
+      LOG.debug("cannot send a DNS response to {}: {}", client, gone.toString());
     }
   }
 

@@ -82,7 +82,7 @@ public record OverlaySettings(String name, int vxlanId, List<Segment> further, O
     int mtu = asked.matches("[0-9]{1,6}") ? Integer.parseInt(asked) : 0;
     if (mtu < MTU_MIN || mtu > MTU_MAX) {
       throw new IllegalArgumentException("network " + name + ": its option " + MTU + " is \"" + asked
-          + "\", which is no number from " + MTU_MIN + " to " + MTU_MAX);
+          + "\", which is not a number from " + MTU_MIN + " to " + MTU_MAX);
     }
     return OptionalInt.of(mtu);
   }

@@ -43,7 +43,7 @@ record LastReport(Path file) {
     try {
       Files.deleteIfExists(file);
     } catch (IOException failed) {
-      log.debug("{} is left: {}", file, failed.toString());
+      log.debug("cannot delete {}: {}", file, failed.toString());
     }
   }
 }

@@ -233,7 +233,7 @@ public final class NodeTunnel implements AutoCloseable {
       repaired = peers.get().repair(environment.now());
       lookForAnswers();
     } catch (KernelRefusal gone) {
-      log.warn("the WireGuard interface does not answer and is made anew: {}", gone.getMessage());
+      log.warn("recreating the unresponsive WireGuard interface: {}", gone.getMessage());
       open();
     }
     writeReport();

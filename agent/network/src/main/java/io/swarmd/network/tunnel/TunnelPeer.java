@@ -17,7 +17,7 @@ public record TunnelPeer(PublicKey key, Optional<InetSocketAddress> endpoint, bo
   /** @throws IllegalArgumentException when the endpoint is a name that was not looked up */
   public TunnelPeer {
     if (endpoint.filter(InetSocketAddress::isUnresolved).isPresent()) {
-      throw new IllegalArgumentException("the endpoint " + endpoint.get() + " is no IP address");
+      throw new IllegalArgumentException("the endpoint " + endpoint.get() + " is not an IP address");
     }
     addresses = Set.copyOf(addresses);
   }

@@ -77,6 +77,6 @@ class OverlaySettingsTest {
   @ValueSource(strings = {"big", "10", "70000", "99999999999"})
   void anOddPacketSizeIsRefusedByName(String mtu) {
     assertThatThrownBy(() -> OverlaySettings.of(with(MTU, mtu), 0)).hasMessage("network net7: its option " + MTU
-        + " is \"" + mtu + "\", which is no number from 576 to 65535");
+        + " is \"" + mtu + "\", which is not a number from 576 to 65535");
   }
 }

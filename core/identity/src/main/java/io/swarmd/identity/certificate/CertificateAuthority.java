@@ -212,7 +212,7 @@ public final class CertificateAuthority {
         CertPathValidator.getInstance("PKIX").validate(path, rules);
       } catch (GeneralSecurityException refused) {
         throw new IdentityException("nodes that trust " + anchor.getSubjectX500Principal().getName()
-            + " would refuse the certificates: " + refused.getMessage(), refused);
+            + " would reject the certificates: " + refused.getMessage(), refused);
       }
     }
 
@@ -220,13 +220,13 @@ public final class CertificateAuthority {
     static void requireAuthority(X509Certificate anchor, int intermediates) {
       String name = "the certificate " + anchor.getSubjectX500Principal().getName();
       if (anchor.getBasicConstraints() < 0) {
-        throw new IdentityException(name + " is no certificate authority: it needs the basic constraint CA:TRUE");
+        throw new IdentityException(name + " is not a CA: it needs the basic constraint CA:TRUE");
       }
       if (anchor.getKeyUsage() != null && !anchor.getKeyUsage()[SIGNS_CERTIFICATES]) {
         throw new IdentityException(name + " may not sign certificates: its key usage lacks keyCertSign");
       }
       if (intermediates > anchor.getBasicConstraints()) {
-        throw new IdentityException(name + " allows no authority below it: its path length is "
+        throw new IdentityException(name + " allows no subordinate CA: its path length is "
             + anchor.getBasicConstraints());
       }
     }

@@ -94,7 +94,7 @@ public final class CfsslAuthorities implements ExternalAuthorities, AutoCloseabl
     try {
       return CompletableFuture.supplyAsync(() -> firstAnswer(urls, what, attempt), threads);
     } catch (RejectedExecutionException closed) {
-      return CompletableFuture.failedFuture(ExternalAuthorityException.passing(what + "this manager stops"));
+      return CompletableFuture.failedFuture(ExternalAuthorityException.passing(what + "this manager is stopping"));
     }
   }
 
@@ -117,10 +117,10 @@ public final class CfsslAuthorities implements ExternalAuthorities, AutoCloseabl
       return running.get(patience.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException late) {
       running.cancel(true);
-      throw ExternalAuthorityException.passing(what + url + ": no answer within " + patience.toSeconds() + " seconds");
+      throw ExternalAuthorityException.passing(what + url + ": no response within " + patience.toSeconds() + " seconds");
     } catch (InterruptedException closed) {
       running.cancel(true);
-      throw ExternalAuthorityException.passing(what + url + ": this manager stops");
+      throw ExternalAuthorityException.passing(what + url + ": this manager is stopping");
     } catch (ExecutionException failed) {
       if (failed.getCause() instanceof ExternalAuthorityException refused) {
         throw refused;

@@ -37,7 +37,7 @@ public final class IssuedCertificate {
     try {
       List<X509Certificate> certificates = CertificateChain.parse(reply);
       if (certificates.size() != 1) {
-        throw refused("must be one, and not " + certificates.size());
+        throw refused("must be a single certificate, not " + certificates.size());
       }
       X509Certificate issued = certificates.getFirst();
       CertificateChain.verify(List.of(issued), List.of(root), now);
@@ -88,7 +88,7 @@ public final class IssuedCertificate {
   /** A node is server and client, and not a CA. */
   private static void requirePurpose(X509Certificate issued) {
     if (issued.getBasicConstraints() >= 0) {
-      throw refused("is one of an authority");
+      throw refused("is a CA certificate");
     }
     try {
       List<String> purposes = issued.getExtendedKeyUsage();

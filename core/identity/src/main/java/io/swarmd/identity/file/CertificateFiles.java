@@ -28,7 +28,7 @@ import java.util.function.UnaryOperator;
 public final class CertificateFiles {
 
   private static final String REMEDY =
-      "; bring certificates and key back from a copy, or empty the state directory and join again";
+      "; restore the certificates and key from a backup, or empty the state directory and join again";
 
   private final Path directory;
   private final Path root;

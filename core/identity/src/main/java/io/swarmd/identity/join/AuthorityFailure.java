@@ -21,7 +21,7 @@ final class AuthorityFailure extends IdentityException {
       case UNAVAILABLE -> ConnectionFailure.reason(ConnectionFailure.named("the manager at " + address, status));
       case DEADLINE_EXCEEDED -> "the manager at " + address + " did not answer in time";
       case UNIMPLEMENTED, UNKNOWN, INTERNAL ->
-          "what answers at " + address + " is not a manager of a swarm: " + ConnectionFailure.reason(status);
+          "the server at " + address + " is not a manager of a swarm: " + ConnectionFailure.reason(status);
       default -> Optional.ofNullable(status.getDescription()).orElse(status.getCode() + " from " + address);
     }, status);
   }

@@ -30,7 +30,7 @@ public final class UnlockKey {
   /** @throws IdentityException {@code invalid key string} when there are not 32 bytes */
   public static UnlockKey of(byte[] bytes) {
     if (bytes.length != BYTES) {
-      throw invalid("it holds " + bytes.length + " bytes in place of " + BYTES);
+      throw invalid("it holds " + bytes.length + " bytes instead of " + BYTES);
     }
     return new UnlockKey(bytes);
   }
@@ -46,13 +46,13 @@ public final class UnlockKey {
       throw invalid("a key begins with " + PREFIX);
     }
     if (key.length() != PREFIX.length() + DIGITS) {
-      throw invalid("it has " + key.length() + " characters in place of " + (PREFIX.length() + DIGITS)
+      throw invalid("it has " + key.length() + " characters instead of " + (PREFIX.length() + DIGITS)
           + ", copy it whole");
     }
     try {
       return of(Base64.getDecoder().decode(key.substring(PREFIX.length())));
     } catch (IllegalArgumentException notBase64) {
-      throw invalid("it has characters that are in no key");
+      throw invalid("it contains invalid characters");
     }
   }
 

@@ -176,12 +176,12 @@ public final class OpenIdProvider {
 
   private static JsonNode json(String url, OutboundClient.Answer answer) throws IOException {
     if (answer.status() != 200) {
-      throw new IOException(url + " answers with the status " + answer.status());
+      throw new IOException(url + " returned status " + answer.status());
     }
     try {
       return IdToken.JSON.readTree(answer.body());
     } catch (IOException malformed) {
-      throw new IOException(url + " does not answer with JSON", malformed);
+      throw new IOException(url + " did not return JSON", malformed);
     }
   }
 

@@ -97,8 +97,7 @@ public final class KnownManagers {
         .filter(manager -> !except.contains(manager.nodeId()) && !except.contains(manager.address()))
         .sorted(ORDER).toList();
     if (candidates.isEmpty()) {
-      throw new IdentityException("no manager is known here that could be asked: start this node with --join-addr "
-          + "and the address of one");
+      throw new IdentityException("no known manager to contact: start this node with --join-addr and the address of one");
     }
     if (candidates.size() > 1) {
       candidates = candidates.stream().filter(manager -> !failedLast.equals(Optional.of(manager))).toList();

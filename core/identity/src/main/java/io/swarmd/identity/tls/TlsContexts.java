@@ -51,7 +51,7 @@ public final class TlsContexts {
       context.init(keys, trust, null);
       return context;
     } catch (GeneralSecurityException unusable) {
-      throw new IllegalStateException("this Java cannot do the TLS that is needed", unusable);
+      throw new IllegalStateException("this Java runtime lacks the required TLS support", unusable);
     }
   }
 }

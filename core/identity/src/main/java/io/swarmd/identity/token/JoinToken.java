@@ -50,7 +50,7 @@ public record JoinToken(boolean fips, String rootDigestHex, String secret) {
     String digest = parts[parts.length - 2];
     String secret = parts[parts.length - 1];
     if (digest.length() != DIGEST_DIGITS || secret.length() != SECRET_DIGITS) {
-      throw invalid("it has " + token.length() + " characters in place of "
+      throw invalid("it has " + token.length() + " characters instead of "
           + (token.length() - digest.length() - secret.length() + DIGEST_DIGITS + SECRET_DIGITS) + ", copy it whole");
     }
     return new JoinToken(second && parts[2].equals("1"), digestHex(digest), secret);
@@ -60,11 +60,11 @@ public record JoinToken(boolean fips, String rootDigestHex, String secret) {
     try {
       String hex = new BigInteger(digits, BASE).toString(16);
       if (hex.length() > DIGEST_HEX_DIGITS) {
-        throw invalid("its third part is no digest, copy it whole");
+        throw invalid("its third part is not a digest, copy it whole");
       }
       return "0".repeat(DIGEST_HEX_DIGITS - hex.length()) + hex;
     } catch (NumberFormatException notBase36) {
-      throw invalid("it has characters that are in no token");
+      throw invalid("it contains invalid characters");
     }
   }
 

@@ -67,11 +67,11 @@ public final class ReturnToken {
       throw new IdentityException("the expired certificate is not this node's, or not of this swarm");
     }
     if (!Role.among(subject.units()).filter(Role.WORKER::equals).isPresent()) {
-      throw new IdentityException("a manager whose certificate has run out is not let in again: its data may be old. Empty its "
+      throw new IdentityException("a manager whose certificate has expired is not readmitted: its data may be stale. Empty its "
           + "state directory and let it join");
     }
     if (now.isAfter(end.plus(grace))) {
-      throw new IdentityException("the certificate of node " + subject.commonName() + " ran out on " + end + ", longer ago than "
+      throw new IdentityException("the certificate of node " + subject.commonName() + " expired on " + end + ", longer ago than "
           + "the managers' --late-renewal of " + grace.toDays() + " days allows: remove the node, empty its state directory and "
           + "let it join again");
     }

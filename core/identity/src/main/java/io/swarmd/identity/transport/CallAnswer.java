@@ -29,7 +29,7 @@ public record CallAnswer<A>(CompletableFuture<A> future, UnaryOperator<Throwable
   @Override
   public void onCompleted() {
     if (!future.isDone()) {
-      onError(Status.INTERNAL.withDescription("the call ended without an answer").asRuntimeException());
+      onError(Status.INTERNAL.withDescription("the call ended without a response").asRuntimeException());
     }
   }
 }

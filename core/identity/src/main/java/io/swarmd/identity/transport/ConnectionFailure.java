@@ -60,7 +60,7 @@ public final class ConnectionFailure {
   private static Optional<String> known(Throwable cause) {
     return switch (cause) {
       case UnknownHostException unknown -> Optional.of("the host name is not known");
-      case NoRouteToHostException unreachable -> Optional.of("there is no way to that machine");
+      case NoRouteToHostException unreachable -> Optional.of("no route to host");
       case ConnectException refused -> Optional.of(refusal(firstLine(refused.getMessage(), "")));
       case SSLException handshake -> Optional.of("TLS handshake failed: " + handshake(firstLine(handshake.getMessage(), CLOSED)));
       default -> Optional.empty();
@@ -68,14 +68,14 @@ public final class ConnectionFailure {
   }
 
   private static String refusal(String text) {
-    return text.contains("timed out") ? "the machine does not answer"
-        : text.contains("unreachable") ? "there is no way to that machine" : "connection refused";
+    return text.contains("timed out") ? "the host does not respond"
+        : text.contains("unreachable") ? "no route to host" : "connection refused";
   }
 
   private static String handshake(String text) {
-    return text.contains("EXPIRED") ? "a certificate has run out"
-        : FOREIGN.matcher(text).matches() ? "the two are not of one swarm"
-        : text.contains("not an SSL/TLS record") ? "what answers there does not speak TLS" : text;
+    return text.contains("EXPIRED") ? "a certificate has expired"
+        : FOREIGN.matcher(text).matches() ? "the peers belong to different swarms"
+        : text.contains("not an SSL/TLS record") ? "the server does not speak TLS" : text;
   }
 
   /** @param text may be null */

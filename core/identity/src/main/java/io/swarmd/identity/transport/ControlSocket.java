@@ -122,7 +122,7 @@ public final class ControlSocket implements AutoCloseable {
   private static void removeStale(Path path) throws IOException {
     if (!Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
         .isOther()) {
-      throw new IdentityException("cannot listen on control socket " + path + ": the file exists and is no socket");
+      throw new IdentityException("cannot listen on control socket " + path + ": the file exists and is not a socket");
     }
     try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
       probe.connect(UnixDomainSocketAddress.of(path));

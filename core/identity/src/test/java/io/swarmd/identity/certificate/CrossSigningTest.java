@@ -97,7 +97,7 @@ class CrossSigningTest {
     CertificateAuthority leaf =
         ForeignRoot.named("a leaf", new BasicConstraints(false), NOW, Duration.ofDays(800)).authority(NOW);
     assertThatThrownBy(() -> leaf.tryOut(leaf.roots().certificates(), NOW)).hasMessage(
-        "the certificate CN=a leaf is no certificate authority: it needs the basic constraint CA:TRUE");
+        "the certificate CN=a leaf is not a CA: it needs the basic constraint CA:TRUE");
     CertificateAuthority lowest =
         ForeignRoot.named("lowest", new BasicConstraints(0), NOW, Duration.ofDays(800)).authority(NOW);
     assertThatCode(() -> lowest.tryOut(lowest.roots().certificates(), NOW)).doesNotThrowAnyException();
@@ -105,7 +105,7 @@ class CrossSigningTest {
     CertificateAuthority below = CertificateAuthority.of(
         lowest.roots(), next.roots().bundle(), next.keyPem(), lowest.crossSign(root(next)), NOW);
     assertThatThrownBy(() -> below.tryOut(lowest.roots().certificates(), NOW))
-        .hasMessage("the certificate CN=lowest allows no authority below it: its path length is 0");
+        .hasMessage("the certificate CN=lowest allows no subordinate CA: its path length is 0");
   }
 
   @Test

@@ -132,7 +132,7 @@ class CfsslAuthoritiesTest {
       }
       calls.add(hasty.reach(List.of(muteUrl), root.roots()));
       for (CompletableFuture<?> call : calls) {
-        assertThat(reason(call)).hasMessageEndingWith("/sign: no answer within 1 seconds");
+        assertThat(reason(call)).hasMessageEndingWith("/sign: no response within 1 seconds");
         assertThat(Duration.between(begun, Instant.now())).isGreaterThan(Duration.ofMillis(900));
       }
     }
@@ -146,7 +146,7 @@ class CfsslAuthoritiesTest {
       String muteUrl = "https://localhost:" + mute.getLocalPort() + "/sign";
       Instant begun = Instant.now();
       assertThat(reason(hasty.sign(List.of(muteUrl, muteUrl, muteUrl + "/last"), ORDER, root.roots())))
-          .hasMessageContaining("/sign/last: no answer within");
+          .hasMessageContaining("/sign/last: no response within");
       assertThat(Duration.between(begun, Instant.now())).isGreaterThan(Duration.ofMillis(590));
     }
   }
@@ -260,7 +260,7 @@ class CfsslAuthoritiesTest {
   @Test
   void oneThatIsClosedAsksNobody() {
     authorities.close();
-    assertThat(refused(server.url())).hasMessage(FAILED + "this manager stops");
+    assertThat(refused(server.url())).hasMessage(FAILED + "this manager is stopping");
     assertThat(server.requests()).isEmpty();
   }
 
@@ -271,8 +271,8 @@ class CfsslAuthoritiesTest {
       "OTHER_NAME       | has the subject CN=somebody,OU=swarm-worker,O=ours instead of CN=n1,OU=swarm-worker,O=ours",
       "OTHER_HOSTS      | has the host names [n1, swarm-manager, swarm-worker] instead of [swarm-worker, n1]",
       "FOR_SERVERS_ONLY | does not allow its use by servers and clients",
-      "AN_AUTHORITY     | is one of an authority",
-      "TWICE            | must be one, and not 2"})
+      "AN_AUTHORITY     | is a CA certificate",
+      "TWICE            | must be a single certificate, not 2"})
   void whatIsNotAsOrderedIsNotTaken(Conduct conduct, String text) {
     server.behave(conduct);
     byte[] reply = signed(server.url());
@@ -285,7 +285,7 @@ class CfsslAuthoritiesTest {
   @Test
   void garbageAndLateCertificatesAreNotTaken() {
     assertThatThrownBy(() -> IssuedCertificate.verified("x".getBytes(), ORDER, rootCertificate(), Instant.now()))
-        .hasMessage("the certificate from the external CA must be one, and not 0");
+        .hasMessage("the certificate from the external CA must be a single certificate, not 0");
     byte[] reply = signed(server.url());
     Instant later = Instant.now().plus(Duration.ofDays(100));
     assertThatThrownBy(() -> IssuedCertificate.verified(reply, ORDER, rootCertificate(), later))

@@ -73,7 +73,7 @@ class KnownManagersTest {
     assertThat(managers.select(Set.of("a"))).isEqualTo(B);
     assertThat(managers.select(Set.of("10.0.0.2:1"))).isEqualTo(A);
     assertThatThrownBy(() -> managers.select(Set.of("a", "b")))
-        .isInstanceOf(IdentityException.class).hasMessageStartingWith("no manager is known here");
+        .isInstanceOf(IdentityException.class).hasMessageStartingWith("no known manager to contact");
   }
 
   @Test

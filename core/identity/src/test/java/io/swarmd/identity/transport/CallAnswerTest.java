@@ -26,6 +26,6 @@ class CallAnswerTest {
   @Test
   void aCallThatEndsWithoutAResponseHasFailed() {
     answer.onCompleted();
-    assertThat(answer.future().exceptionNow()).hasMessageContaining("the call ended without an answer");
+    assertThat(answer.future().exceptionNow()).hasMessageContaining("the call ended without a response");
   }
 }

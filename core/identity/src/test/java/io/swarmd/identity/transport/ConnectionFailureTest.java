@@ -40,7 +40,7 @@ class ConnectionFailureTest {
         .isEqualTo("cannot reach the manager at a:1: connection refused");
     assertThat(named(Status.UNAVAILABLE.withDescription("io exception")
         .withCause(new NoRouteToHostException("No route to host"))))
-        .isEqualTo("cannot reach the manager at a:1: there is no way to that machine");
+        .isEqualTo("cannot reach the manager at a:1: no route to host");
     assertThat(named(Status.UNAVAILABLE.withDescription("Network closed for unknown reason")))
         .isEqualTo("cannot reach the manager at a:1: the connection was closed");
   }

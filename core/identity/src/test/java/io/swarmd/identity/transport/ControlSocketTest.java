@@ -153,7 +153,7 @@ class ControlSocketTest {
   @Test
   void aFileThatIsNoSocketIsNotDeleted() throws Exception {
     Path path = Files.writeString(directory.resolve("notes.txt"), "keep me");
-    assertThatThrownBy(() -> open(path)).hasMessageContaining("is no socket");
+    assertThatThrownBy(() -> open(path)).hasMessageContaining("is not a socket");
     assertThat(path).hasContent("keep me");
   }
 

@@ -103,7 +103,7 @@ final class MemberContainers {
 
   static Optional<String> oomScore(Member member, ContainerSpec spec) {
     return spec.getOomScoreAdj() >= 0 ? Optional.empty()
-        : Optional.of("set oom_score_adj below 0: the kernel would end the tasks of others first");
+        : Optional.of("set oom_score_adj below 0: the kernel would kill the tasks of others first");
   }
 
   static Optional<String> ulimit(Member member, ContainerSpec.Ulimit limit) {
@@ -114,7 +114,7 @@ final class MemberContainers {
   static Optional<String> swap(Member member, ResourceRequirements resources) {
     long swap = resources.getSwapBytes().getValue();
     return member.team().getQuota().getMemoryBytes() == 0 || swap >= 0 && swap <= resources.getLimits().getMemoryBytes()
-        ? Optional.empty() : Optional.of("set swap_bytes above the limit of memory, as it has a quota of memory");
+        ? Optional.empty() : Optional.of("set swap_bytes above the memory limit, as it has a memory quota");
   }
 
   static Optional<String> logs(Member member, Driver driver) {

@@ -202,7 +202,7 @@ final class MemberFields {
   /** A team that took a name which {@code allow} has would choose what the tasks of other teams get. */
   private static List<Row> payload(String kind, Function<TeamAllowances, List<String>> allowed) {
     return annotated(kind, (member, name) -> member.ownsName(name) || !member.isAllowedToAny(allowed, name) ? Optional.empty()
-            : Optional.of("take the name " + name + ": the policy keeps it for a shared " + kind),
+            : Optional.of("take the name " + name + ": the policy reserves it for a shared " + kind),
         free(kind, "annotations data templating"),
         checked(kind + ".templating", "name", Driver.class, only("template driver", "golang")),
         forbidden(kind + ".templating", "options"));

@@ -44,7 +44,7 @@ final class MemberNetworks {
     String own = ranges.stream()
         .map(range -> range.getFirst() + (range.getFirst() == range.getLast() ? "" : "-" + range.getLast()))
         .collect(Collectors.joining(", "));
-    return Optional.of("publish port " + (number == 0 ? port.getTargetPort() + " without a number of its choice" : number)
+    return Optional.of("publish port " + (number == 0 ? port.getTargetPort() + " without an explicit port number" : number)
         + (own.isEmpty() ? ": it has no ports" : ": its ports are " + own));
   }
 
@@ -122,7 +122,7 @@ final class MemberNetworks {
     String text = config.getSubnet();
     return text.isEmpty() ? Optional.empty()
         : Subnet.parse(text).map(subnet -> fault(member, subnet, text.startsWith(SIZE_ONLY)))
-            .orElse(Optional.of("it is no subnet")).map(fault -> "use the subnet " + text + ": " + fault);
+            .orElse(Optional.of("it is not a subnet")).map(fault -> "use the subnet " + text + ": " + fault);
   }
 
   private static Optional<String> fault(Member member, Subnet subnet, boolean isSizeOnly) {

@@ -27,10 +27,10 @@ public final class PolicyRisks {
       warnings.add("there is no admin: only root on a manager can change the policy, or what belongs to no team");
     }
     if (message.getAdminsList().contains("*")) {
-      warnings.add("admins has \"*\": everybody who is known may do everything");
+      warnings.add("admins has \"*\": every authenticated user may do everything");
     }
     if (message.getOperatorsList().contains("*")) {
-      warnings.add("operators has \"*\": everybody who is known may drain and label nodes");
+      warnings.add("operators has \"*\": every authenticated user may drain and label nodes");
     }
     if (!message.getOidc().getClientSecret().isEmpty()) {
       warnings.add("oidc.client_secret is given to everybody who tries to log in: allow that client nothing but logins of users");

@@ -66,7 +66,7 @@ public final class PolicyRules {
   public static List<Finding> faults(AccessPolicy policy) {
     if (policy.getSerializedSize() > MOST_BYTES) {
       return List.of(new Finding("policy", "has " + policy.getSerializedSize() + " bytes, and may have " + MOST_BYTES
-          + ": name groups in place of their people"));
+          + ": list groups instead of their members"));
     }
     PolicyRules rules = new PolicyRules(policy);
     rules.checkAll();
@@ -92,7 +92,7 @@ public final class PolicyRules {
       String field = "teams." + team.getName();
       checkName(field, team.getName());
       if (!names.add(lower(team.getName()))) {
-        add(field, "is there twice; case does not count");
+        add(field, "is listed twice, ignoring case");
       }
       each(field + ".stacks", team.getStacksList(), (at, stack) -> {
         checkName(at, stack);
@@ -112,7 +112,7 @@ public final class PolicyRules {
         add(field, "must be written as " + HostNames.parse(host));
       }
     } catch (IllegalArgumentException wrong) {
-      add(field, "is wrong: " + wrong.getMessage());
+      add(field, "is invalid: " + wrong.getMessage());
     }
     policy.getTeamsList().stream().filter(other -> !other.getName().equals(team.getName()))
         .filter(other -> other.getHostsList().stream().anyMatch(its -> HostNames.includes(its, host))).findFirst()
@@ -126,13 +126,13 @@ public final class PolicyRules {
       String field = "tokens." + token.getName();
       checkName(field, token.getName());
       if (!tokens.add(token.getName())) {
-        add(field, "is there twice");
+        add(field, "is listed twice");
       }
       String other = digests.putIfAbsent(token.getSha256(), token.getName());
       if (!DIGEST.matcher(token.getSha256()).matches()) {
         add(field, "must be sha256: and 64 hexadecimal digits, as 'swarmctl access token' prints them, never the token itself");
       } else if (other != null) {
-        add(field, "is the same token as " + other + ": make one for each");
+        add(field, "is the same token as " + other + ": create one for each");
       }
     }
   }
@@ -147,7 +147,7 @@ public final class PolicyRules {
     } else if (name.isEmpty() || name.startsWith(" ")) {
       add(field, "needs a name right after the colon");
     } else if (entry.startsWith("token:") && !tokens.contains(name)) {
-      add(field, "is " + entry + ", which is not below tokens: make it by 'swarmctl access token " + name + "'");
+      add(field, "is " + entry + ", which is not listed under tokens: create it with 'swarmctl access token " + name + "'");
     } else if (entry.startsWith("oidc:") && !policy.hasOidc()) {
       add(field, "is " + entry + ", but there is no provider: add oidc with issuer and client_id");
     }
@@ -217,7 +217,7 @@ public final class PolicyRules {
       try {
         KnownKeys.check(List.of(Constraint.parse(constraint)));
       } catch (InvalidConstraintException wrong) {
-        add(at, "is no constraint: " + wrong.getMessage());
+        add(at, "is not a valid constraint: " + wrong.getMessage());
       }
     });
     checkAllowances(field + ".allow", team.getAllow());
@@ -258,7 +258,7 @@ public final class PolicyRules {
   private boolean checkText(String field, String text) {
     Optional<String> fault = text.isEmpty() ? Optional.of("must not be empty")
         : text.length() > LONGEST_TEXT ? Optional.of("may have " + LONGEST_TEXT + " characters at most")
-        : UNSEEN.matcher(text).find() ? Optional.of("has a character that cannot be seen, or blanks around it: type it anew")
+        : UNSEEN.matcher(text).find() ? Optional.of("has an invisible character or surrounding spaces: retype it")
         : Optional.empty();
     fault.ifPresent(why -> add(field, why));
     return fault.isEmpty();

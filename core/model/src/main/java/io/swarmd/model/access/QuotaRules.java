@@ -81,12 +81,13 @@ public final class QuotaRules {
     long ceiling = Math.max(MOST_TASKS, quota.getTasks());
     long completions = spec.getReplicatedJob().getTotalCompletions();
     if (Long.compareUnsigned(completions, ceiling) > 0) {
-      return Optional.of("have a job with " + Long.toUnsignedString(completions) + " completions: " + ceiling + " are the most");
+      return Optional.of("have a job with " + Long.toUnsignedString(completions) + " completions: " + ceiling
+          + " is the maximum");
     }
     long concurrent = spec.getReplicatedJob().getMaxConcurrent();
     long atOnce = concurrent > 0 && concurrent < completions ? concurrent : completions;
     long most = Math.min(ceiling - MOST_WAITING, fitting) + MOST_WAITING;
-    String why = fitting >= most ? most + " are the most"
+    String why = fitting >= most ? most + " is the maximum"
         : "its quota holds " + fitting + " such tasks, and " + (most - fitting) + " more may wait";
     return above(spec.getReplicated().getReplicas(), most, "replicas")
         .or(() -> above(atOnce, most, "tasks of a job at once"))

@@ -83,8 +83,8 @@ public final class BackupLabels {
       return Optional.of(TO + ": write a name from \"swarmctl backup target ls\"");
     }
     if (keep(plan).isEmpty()) {
-      return Optional.of(KEEP + ": write how many stay, as in 10, or for how many hours, days, weeks, months and years "
-          + "one stays, as in 24h,7d,4w,6m,1y");
+      return Optional.of(KEEP + ": write how many to keep, as in 10, or how many hourly, daily, weekly, monthly and yearly "
+          + "ones, as in 24h,7d,4w,6m,1y");
     }
     if (plan.getHow().length() > LONGEST || ExecJob.words(plan.getHow()).isEmpty()) {
       return Optional.of(HOW + ": write " + STOP + ", " + LIVE + " or a command that prints a dump");

@@ -71,17 +71,17 @@ public final class TargetSecrets {
   /** Why a target cannot be stored. The text repeats no value but the name, as any may be a key in the wrong place. */
   public static Optional<String> validate(BackupTarget target) {
     if (!isName(target.getName())) {
-      return Optional.of("name: write up to 64 small letters, digits, '_', '.' and '-'");
+      return Optional.of("name: write up to 64 lowercase letters, digits, '_', '.' and '-'");
     }
     Optional<Folder> folder = folder(target);
     if (target.getRepository().length() > LONGEST || (folder.isEmpty() && !S3.matcher(target.getRepository()).matches())) {
       return Optional.of(target.getRepository().startsWith("node:")
-          ? "repository: write node:NODE:/FOLDER, such as node:w2:/srv/backups"
-          : "repository: write s3:HOST/BUCKET or s3:http://HOST:PORT/BUCKET/FOLDER, without keys, or node:NODE:/FOLDER");
+          ? "repository: write node:NODE:/DIRECTORY, such as node:w2:/srv/backups"
+          : "repository: write s3:HOST/BUCKET or s3:http://HOST:PORT/BUCKET/DIRECTORY, without keys, or node:NODE:/DIRECTORY");
     }
     if (folder.isPresent()) {
       return Stream.of(folder.get().path().split("/")).anyMatch(".."::equals)
-          ? Optional.of("repository: write the folder without '..'") : unfit("RESTIC_PASSWORD", target.getPassword());
+          ? Optional.of("repository: write the directory without '..'") : unfit("RESTIC_PASSWORD", target.getPassword());
     }
     // Without keys restic would look for those of the machine that it runs on.
     return unfit("AWS_ACCESS_KEY_ID", target.getAccessKeyId())

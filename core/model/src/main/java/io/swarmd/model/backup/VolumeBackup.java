@@ -66,7 +66,7 @@ public final class VolumeBackup {
   public static VolumeBackupState forViewers(VolumeBackupState state) {
     VolumeBackupState.Builder shown = state.toBuilder().clearLastRestore();
     if (!state.getLastBackup().getError().isEmpty()) {
-      shown.getLastBackupBuilder().setError("its owners see why");
+      shown.getLastBackupBuilder().setError("details are visible only to its owners");
     }
     return shown.build();
   }
@@ -96,7 +96,7 @@ public final class VolumeBackup {
       return Optional.empty();
     }
     if (!state.getObstacle().isEmpty()) {
-      return Optional.of("no backup can be made: " + state.getObstacle());
+      return Optional.of("cannot back up: " + state.getObstacle());
     }
     if (!state.getLastBackup().getError().isEmpty()) {
       return Optional.of(failure(state.getLastBackup()));
@@ -123,7 +123,7 @@ public final class VolumeBackup {
   /** For a run with an error. */
   public static String failure(VolumeRun run) {
     return (isRestore(run) ? "the restore failed: "
-        : run.getStep() == Step.TIDY ? "the backup was made, but old ones were not removed: " : "the backup failed: ")
+        : run.getStep() == Step.TIDY ? "the backup was created, but old ones were not removed: " : "the backup failed: ")
         + run.getError();
   }
 

@@ -108,11 +108,11 @@ public final class CertificateText {
   private static Optional<String> surplus(PemPiece piece, boolean behind) {
     return switch (piece) {
       case PemPiece.Block block when block.label().equals(CERTIFICATE) -> Optional.empty();
-      case PemPiece.Block block -> Optional.of("a block " + shown(block.label()) + " that is no certificate");
+      case PemPiece.Block block -> Optional.of("a block " + shown(block.label()) + " that is not a certificate");
       case PemPiece.Incomplete torn -> Optional.of("a block " + shown(torn.label()) + " that is incomplete or damaged");
-      case PemPiece.Line line when NO_TEXT.matcher(line.text()).find() -> Optional.of("bytes that are no text");
+      case PemPiece.Line line when NO_TEXT.matcher(line.text()).find() -> Optional.of("binary data");
       case PemPiece.Line line when behind && !NOTE.matcher(line.text()).matches() ->
-          Optional.of("something behind the last certificate that is none");
+          Optional.of("unexpected data after the last certificate");
       case PemPiece.Line line -> Optional.empty();
     };
   }

@@ -28,6 +28,6 @@ public final class UnknownLabels {
   private static String warning(Constraint constraint) {
     String written = constraint.key() + (constraint.equal() ? "==" : "!=") + constraint.value();
     return "no node has the label of constraint '" + written + "': "
-        + (constraint.equal() ? "tasks wait until one has it" : "it keeps tasks off no node");
+        + (constraint.equal() ? "tasks wait until one has it" : "it excludes no node");
   }
 }

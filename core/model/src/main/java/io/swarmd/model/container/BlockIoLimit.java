@@ -31,7 +31,7 @@ public record BlockIoLimit(Kind kind, String device, long amount) {
     String value = text.substring(equals + 1).strip();
     int colon = value.lastIndexOf(':');
     if (kind == Kind.WEIGHT ? colon >= 0 : !value.startsWith("/") || colon < 0) {
-      throw ContainerSetting.wrong(text, "is wrong: write " + kind + (kind == Kind.WEIGHT ? "=300" : "=/dev/sda:100"));
+      throw ContainerSetting.wrong(text, "is invalid: write " + kind + (kind == Kind.WEIGHT ? "=300" : "=/dev/sda:100"));
     }
     return new BlockIoLimit(kind, value.substring(0, Math.max(0, colon)), ContainerSetting.bytes(value.substring(colon + 1)));
   }

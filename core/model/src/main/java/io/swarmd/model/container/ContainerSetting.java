@@ -30,9 +30,9 @@ public final class ContainerSetting<T> {
       .thatProcessesHave(devices -> devices.stream().allMatch(HostDevice::isSameInside));
   public static final ContainerSetting<List<String>> DEVICE_CGROUP_RULES = new ContainerSetting<>("swarmd.device-cgroup-rules", 0,
       text -> CommaSeparated.parse(text).stream().map(rule -> matching("[acb] ([0-9]+|\\*):([0-9]+|\\*) [rwm]{1,3}",
-          "is no rule for devices: write c 1:3 mr").apply(rule.strip())).toList());
+          "is not a device rule: write c 1:3 mr").apply(rule.strip())).toList());
   public static final ContainerSetting<String> RUNTIME =
-      new ContainerSetting<>("swarmd.runtime", 0, matching("[\\w./-]+", "is no name of a runtime: write runc"));
+      new ContainerSetting<>("swarmd.runtime", 0, matching("[\\w./-]+", "is not a runtime name: write runc"));
   public static final ContainerSetting<Long> SHM_SIZE = new ContainerSetting<>("swarmd.shm-size", 0, ContainerSetting::bytes);
   public static final ContainerSetting<String> IPC = namespace("swarmd.ipc", 0, "host", "private", "shareable", "none");
   public static final ContainerSetting<String> PID = namespace("swarmd.pid", 0, "host");
@@ -42,9 +42,9 @@ public final class ContainerSetting<T> {
   public static final ContainerSetting<String> NETWORK_MODE = namespace("swarmd.network-mode", 0, "none");
   public static final ContainerSetting<String> CGROUP = namespace("swarmd.cgroup", 41, "host", "private");
   public static final ContainerSetting<String> CGROUP_PARENT =
-      new ContainerSetting<>("swarmd.cgroup-parent", 0, matching("\\S+", "is no control group: write it without spaces"));
+      new ContainerSetting<>("swarmd.cgroup-parent", 0, matching("\\S+", "is not a cgroup: write it without spaces"));
   public static final ContainerSetting<String> DOMAINNAME =
-      new ContainerSetting<>("swarmd.domainname", 0, matching("[\\w.-]+", "is no domain: write example.com"));
+      new ContainerSetting<>("swarmd.domainname", 0, matching("[\\w.-]+", "is not a domain: write example.com"));
   public static final ContainerSetting<Map<String, String>> STORAGE_OPT =
       new ContainerSetting<>("swarmd.storage-opt", 0, text -> pairs(text, "size=20G"));
   public static final ContainerSetting<Map<String, String>> ANNOTATIONS =
@@ -53,7 +53,7 @@ public final class ContainerSetting<T> {
       text -> CommaSeparated.parse(text).stream().map(BlockIoLimit::parse).toList());
   public static final ContainerSetting<Boolean> OOM_KILL_DISABLE = flag("swarmd.oom-kill-disable");
   public static final ContainerSetting<String> CPUSET = new ContainerSetting<>("swarmd.cpuset", 0,
-      matching("[0-9]+(-[0-9]+)?(,[0-9]+(-[0-9]+)?)*", "names no processors: write 0-3 or 0,2"));
+      matching("[0-9]+(-[0-9]+)?(,[0-9]+(-[0-9]+)?)*", "is not a CPU list: write 0-3 or 0,2"));
   public static final ContainerSetting<Long> CPU_SHARES = number("swarmd.cpu-shares");
   public static final ContainerSetting<Long> CPU_PERIOD = number("swarmd.cpu-period");
   public static final ContainerSetting<Long> CPU_QUOTA = number("swarmd.cpu-quota");
@@ -186,7 +186,7 @@ public final class ContainerSetting<T> {
 
   private static ContainerSetting<Long> number(String label) {
     return new ContainerSetting<>(label, 0, text ->
-        Long.parseLong(matching("-?[0-9]{1,18}", "is no whole number").apply(text)));
+        Long.parseLong(matching("-?[0-9]{1,18}", "is not an integer").apply(text)));
   }
 
   private static Function<String, String> matching(String form, String otherwise) {
@@ -200,7 +200,7 @@ public final class ContainerSetting<T> {
   }
 
   static long bytes(String text) {
-    return Amounts.parseBytes(text).orElseThrow(() -> wrong(text, "is no size: write 64m"));
+    return Amounts.parseBytes(text).orElseThrow(() -> wrong(text, "is not a size: write 64m"));
   }
 
   private static Map<String, String> pairs(String text, String example) {
@@ -231,7 +231,7 @@ public final class ContainerSetting<T> {
         String target = colon >= 0 ? part.substring(0, colon) : part.startsWith("/") ? part : ALL_MOUNTS;
         String word = colon >= 0 ? part.substring(colon + 1) : part.startsWith("/") ? usual.orElse("") : part;
         if (!words.contains(word) || !target.isEmpty() && !target.startsWith("/")) {
-          throw wrong(part, "is wrong: write " + words.getFirst() + " for all mounts, or "
+          throw wrong(part, "is invalid: write " + words.getFirst() + " for all mounts, or "
               + (usual.isPresent() ? "/data" : "/data:" + words.getFirst()) + " for the one at /data");
         }
         byTarget.put(target, word);

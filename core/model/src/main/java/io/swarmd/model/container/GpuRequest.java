@@ -47,7 +47,7 @@ public record GpuRequest(long count, List<String> ids, String driver, List<Strin
     boolean isCounted = count.size() == 1 && count.getFirst().matches("all|[1-9][0-9]{0,8}");
     if (!PARTS.containsAll(parts.keySet()) || ids.contains("") || driver.size() > 1
         || (ids.isEmpty() ? !isCounted : !count.isEmpty())) {
-      throw ContainerSetting.wrong(text, "asks for no GPUs: write all, 2 or device=0,1");
+      throw ContainerSetting.wrong(text, "requests no GPUs: write all, 2 or device=0,1");
     }
     Map<String, String> options = new HashMap<>();
     parts.getOrDefault("options", List.of()).forEach(option -> {

@@ -50,14 +50,14 @@ public final class SecretVariables {
       String[] parts = entry.split("=", 2);
       String variable = PastedText.trimmed(parts[0]);
       if (!VARIABLE.matcher(variable).matches()) {
-        throw wrong("'" + variable + "' is no name of a variable: use letters, digits and _, as in DB_PASSWORD=db_password");
+        throw wrong("'" + variable + "' is not a variable name: use letters, digits and _, as in DB_PASSWORD=db_password");
       }
       // What is no name may be the value itself, so it is not repeated.
       if (parts.length < 2 || !SECRET.matcher(PastedText.trimmed(parts[1])).matches()) {
         throw wrong(variable + " needs the name of a secret, as in " + variable + "=db_password");
       }
       if (secrets.put(variable, PastedText.trimmed(parts[1])) != null) {
-        throw wrong(variable + " is there twice");
+        throw wrong(variable + " is listed twice");
       }
     }
     return secrets;
@@ -153,7 +153,7 @@ public final class SecretVariables {
    */
   public static String value(String variable, String secret, ByteString data) {
     String text = data.toStringUtf8();
-    String problem = text.indexOf(0) >= 0 ? "has a NUL byte" : !data.isValidUtf8() ? "is no text in UTF-8"
+    String problem = text.indexOf(0) >= 0 ? "has a NUL byte" : !data.isValidUtf8() ? "is not UTF-8 text"
         : data.size() > MOST_BYTES ? "is larger than " + (MOST_BYTES >> 10) + " KiB" : "";
     if (!problem.isEmpty()) {
       throw wrong("secret " + secret + " " + problem + ", so it cannot be the variable " + variable + ": give it as a file");

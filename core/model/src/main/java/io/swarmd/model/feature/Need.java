@@ -45,7 +45,7 @@ public record Need(Release release, String what) {
   public static final Need WEBHOOK = new Need(Release.FOURTH, "a webhook");
 
   /** No write needs it: nobody asks for these backups, and older managers can hold their record and key, so they may join. */
-  public static final Need SWARM_BACKUPS = new Need(Release.FOURTH, "a backup that managers make by themselves");
+  public static final Need SWARM_BACKUPS = new Need(Release.FOURTH, "an automatic swarm backup");
 
   public static final Need ROUTES = new Need(Release.FOURTH, "a setting for routes");
   public static final Need BACKUPS = new Need(Release.FOURTH, "a backup to a target");

@@ -65,7 +65,7 @@ public final class PackedFiles {
       require(count(CodedInputStream.newInstance(bytes), 0) <= MOST_FILES, "has more than " + MOST_FILES + " files");
       file = PackedFile.parseFrom(bytes);
     } catch (IOException malformed) {
-      throw new IllegalArgumentException("its data is no packed folder", malformed);
+      throw new IllegalArgumentException("its data is not a packed directory", malformed);
     }
     // The Engine would follow it on the node.
     require(!file.hasLink(), "is a link");
@@ -98,14 +98,14 @@ public final class PackedFiles {
     for (PackedFile inner : file.getFolder().getFilesList()) {
       Path name = path(inner.getName());
       require(name.getNameCount() == 1 && !Set.of(".", "..").contains(name.toString()) && names.add(name),
-          "has the wrong name \"" + VisibleText.value(inner.getName()) + "\"");
+          "has the invalid name \"" + VisibleText.value(inner.getName()) + "\"");
       checkNames(inner);
     }
   }
 
   private static void require(boolean holds, String fault) {
     if (!holds) {
-      throw new IllegalArgumentException("its packed folder " + fault);
+      throw new IllegalArgumentException("its packed directory " + fault);
     }
   }
 

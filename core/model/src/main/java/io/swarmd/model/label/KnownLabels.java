@@ -69,14 +69,14 @@ public final class KnownLabels {
           "starts the service [after others](../services/services.md#start-order)")
           .members(CHECKED).since(THIRD, MANAGERS).validatedBy(spec -> StartOrder.validate(spec.getAnnotations())),
       service(PackedFiles.LABEL, "`/etc/nginx/conf.d`", "unpacks the configs and secrets with these targets; `swarmctl stack "
-          + "deploy` sets it for [mounted folders](compose-files/deploys.md#10-files-beside-the-compose-file)")
+          + "deploy` sets it for [mounted directories](compose-files/deploys.md#10-files-beside-the-compose-file)")
           .members(FREE).since(Release.FOURTH, NODES).replacesTasksUnless((_, _) -> false),
       service(SecretVariables.LABEL, "`DB_PASSWORD=db_password,KEY=api_key`",
           "gives it [secrets as environment variables](../services/secrets.md#as-environment-variables)")
           .members(FREE).since(Release.FOURTH, NODES).validatedBy(SecretVariables::validate),
       service(Route.LABEL, "`shop.example.com`, `shop.example.com:3000/api`", "gives it [host names](../services/routes.md)")
           .members(CHECKED).since(Release.FOURTH, MANAGERS).advised().validatedBy(Route::validate),
-      service(Door.LABEL, "", "marks the service of the doors").since(Release.FOURTH, NODES),
+      service(Door.LABEL, "", "marks the proxy service").since(Release.FOURTH, NODES),
 
       service(OneOff.LABEL, "", "marks the job of a [one-off command](../services/one-off.md)")
           .members(FREE).since(Release.FOURTH, NODES).validatedBy(OneOff::validate),
@@ -110,14 +110,14 @@ public final class KnownLabels {
       setting(ContainerSetting.SELINUX, "`z`, `Z`, `/data:z`", "relabels all bind mounts, or the one at `/data`"),
       // A running container has its folders already, so a change replaces no task.
       settingForNewTasks(ContainerSetting.CREATE_HOST_PATH, "`true`, `/data`",
-          "creates missing folders of all bind mounts, or of the one at `/data`").members(FREE).since(THIRD, NOBODY),
+          "creates missing directories of all bind mounts, or of the one at `/data`").members(FREE).since(THIRD, NOBODY),
 
       option(ServiceOption.STOPPED, SWITCH, "stops all tasks until the label is removed")
           .since(THIRD, MANAGERS).unversioned().rejectedUnless(KnownLabels::isBoolean, "is neither true nor false"),
       schedule(Schedule.LABEL, "`0 3 * * *`", "runs the service [on a schedule](../services/schedules.md)")
           .validatedBy(spec -> Schedule.validate(spec.getAnnotations())),
       schedule(Schedule.ZONE, "`Europe/Berlin`", "time zone of the schedule"),
-      schedule(Schedule.OVERLAP, "`skip`, `replace`", "what happens if the last run is still going"),
+      schedule(Schedule.OVERLAP, "`skip`, `replace`", "action if the previous run is still in progress"),
       schedule(Schedule.LATE, "`1h`", "how late a missed run may start"),
       service(TimeLimit.LABEL, "`10m`", "fails a job's run that [takes longer](../services/schedules.md#timeouts)")
           .members(FREE).since(Release.FOURTH, MANAGERS).validatedBy(TimeLimit::validate),
@@ -128,27 +128,27 @@ public final class KnownLabels {
       scaling(ScalingTarget.Kind.MEMORY.label(), "`70%`", "scales the service to this memory usage"),
       scaling(ScalingTarget.Kind.REQUESTS.label(), "`50`", "scales the service to this many requests a second for each task")
           .since(Release.FOURTH, MANAGERS),
-      scaling(Scaling.MIN, "a number", "fewest replicas"),
-      scaling(Scaling.MAX, "a number", "most replicas"),
+      scaling(Scaling.MIN, "a number", "minimum replicas"),
+      scaling(Scaling.MAX, "a number", "maximum replicas"),
       option(ServiceOption.AVOID, "`spot`, `disk=slow`", "uses nodes with that label only if no other node fits")
           .since(THIRD, MANAGERS).rejectedUnless(value -> NodeRanking.Avoided.parse(value).isPresent(),
-              "names no label of nodes, write LABEL or LABEL=VALUE"),
+              "is not a node label, write LABEL or LABEL=VALUE"),
       rollout(RolloutPolicy.CANARY, "`1`, `10%`", "tries a new version on [canaries](../services/canaries.md)")
           .advised().validatedBy(RolloutPolicy::validate),
       rollout(RolloutPolicy.FOR, "`10m`", "promotes the new version after this time"),
-      rollout(RolloutPolicy.ON_FAILURE, "`rollback`, `pause`", "what happens if the new version fails"),
+      rollout(RolloutPolicy.ON_FAILURE, "`rollback`, `pause`", "action if the new version fails"),
       rollout(RolloutPolicy.ERRORS, "`route`, `9090/metrics errors_total requests_total`",
           "compares the error rates of the versions").since(THIRD, NODES),
-      rollout(RolloutPolicy.UPDATE, "`blue-green`", "starts a new version beside the old one").since(THIRD, NODES).advised(),
-      rollout(RolloutPolicy.KEEP_OLD, "`10m`", "how long the old tasks of a blue-green update stay"),
+      rollout(RolloutPolicy.UPDATE, "`blue-green`", "starts a new version alongside the old one").since(THIRD, NODES).advised(),
+      rollout(RolloutPolicy.KEEP_OLD, "`10m`", "how long to keep the old tasks of a blue-green update"),
       rollout(RolloutPolicy.PROMOTE, "`true`", "promotes the waiting version; is not stored"),
 
       option(ServiceOption.REBALANCE, SWITCH, "moves running tasks to nodes that are new or came back"),
       option(ServiceOption.REPLACE_AT_ONCE, SWITCH, "replaces the tasks of a removed node without the restart delay"),
       option(ServiceOption.WARN_OF_UNKNOWN_LABELS, SWITCH, "warns if a constraint names a label that no node has"),
-      option(ServiceOption.SPREAD_BY_RESERVATION, SWITCH, "of nodes with equally many tasks, takes the least reserved"),
+      option(ServiceOption.SPREAD_BY_RESERVATION, SWITCH, "prefers the least reserved of nodes with equal task counts"),
       option(ServiceOption.UNLABELLED_LAST, SWITCH, "uses nodes without the labels of its spread preferences last"),
-      option(ServiceOption.WAIT_FOR_HEALTH, SWITCH, "stops no task as unhealthy before its first good health check")
+      option(ServiceOption.WAIT_FOR_HEALTH, SWITCH, "does not stop a task as unhealthy before its first successful health check")
           .since(Release.FOURTH, NOBODY).unversioned(),
       option(ServiceOption.REGISTRY_ONLY, SWITCH, "pulls the image from the registry, never from another node")
           .since(THIRD, NOBODY),
@@ -160,8 +160,8 @@ public final class KnownLabels {
       new Label(BackupLabels.SCHEDULE, Target.VOLUME, "`0 3 * * *`",
           "[backs it up](../services/volume-backups.md) at these times"),
       new Label(BackupLabels.TO, Target.VOLUME, "`offsite`", "the target of its backups"),
-      new Label(BackupLabels.KEEP, Target.VOLUME, "`7d,4w`, `10`", "which of its backups stay"),
-      new Label(BackupLabels.HOW, Target.VOLUME, "`stop`, `live`, `pg_dumpall -U postgres`", "how it is saved"),
+      new Label(BackupLabels.KEEP, Target.VOLUME, "`7d,4w`, `10`", "backup retention"),
+      new Label(BackupLabels.HOW, Target.VOLUME, "`stop`, `live`, `pg_dumpall -U postgres`", "backup mode or dump command"),
       new Label(RELAY, Target.NODE, SWITCH, "forwards encrypted traffic between nodes that cannot reach each other"),
       new Label(PruneRecord.LABEL, Target.NODE, SWITCH,
           "`false` keeps [old images](../services/images.md#automatic-pruning) when its disk fills; on the cluster, "
@@ -171,13 +171,13 @@ public final class KnownLabels {
       new Label(TargetSecrets.LABEL, Target.SECRET, "", "marks the internal secret of a backup target"),
       reported(NetworkLabels.CARRIES, "`overlay` if the node supports overlay networks, else `none`"),
       reported(NetworkLabels.MISSING, "why it supports no overlay networks"),
-      reported(NetworkLabels.PORTS_MISSING, "why published ports may not answer"),
+      reported(NetworkLabels.PORTS_MISSING, "why published ports may be unreachable"),
       reported(NetworkLabels.ENCRYPTS, "`wireguard` if it can encrypt networks, else `none`"),
       reported(NetworkLabels.ENCRYPTS_MISSING, "why it cannot encrypt"),
       reported(NetworkLabels.IPV6, "`none` if its kernel lacks IPv6"),
       reported(NetworkLabels.ADDRESS, "its data path address"),
       reported(DiskLabels.FREE, "its free disk space"),
-      reported(DiskLabels.USED, "how full its disk is, from 85% on"),
+      reported(DiskLabels.USED, "its disk usage, if 85% or more"),
       reported(DiskLabels.FULL, "why it has no disk space for new tasks"),
       reported(EngineApi.LABEL, "the API version of its Engine"),
       reported(NodeRequirement.RUNTIMES, "the runtimes of its Engine"),

@@ -62,7 +62,7 @@ public final class OneOff {
   /** Returns why managers reject the label. */
   public static Optional<String> validate(ServiceSpec spec) {
     return !is(spec.getAnnotations()) || is(spec) ? Optional.empty()
-        : Optional.of("label " + LABEL + ": it is for the jobs that 'swarmctl service run SERVICE -- COMMAND' makes");
+        : Optional.of("label " + LABEL + ": it is for the jobs that 'swarmctl service run SERVICE -- COMMAND' creates");
   }
 
   /**

@@ -88,7 +88,7 @@ public enum NodeRules {
       case VOLUME_COPIES -> when(Sticky.of(labels) == Sticky.MOVE,
           () -> NodeRule.of("swarmd for " + Sticky.LABEL + "=move", "no swarmd that copies volumes", Sticky::copies));
       // Others would mount the packed data as it is.
-      case FOLDERS -> when(labels.containsLabels(PackedFiles.LABEL), () -> NodeRule.of("swarmd for mounted folders",
+      case FOLDERS -> when(labels.containsLabels(PackedFiles.LABEL), () -> NodeRule.of("swarmd for mounted directories",
           "no swarmd with a Docker Engine", NodeRules::unpacksFolders));
       // A stock Docker Engine would mount files.
       case SECRET_VARIABLES -> when(labels.containsLabels(SecretVariables.LABEL), () -> swarmd("label " + SecretVariables.LABEL));

@@ -39,7 +39,7 @@ public record RequestedNetworks(List<RequestedNetwork> networks, boolean attachm
       return "network " + unencrypted.get().name() + " needs " + whyNotEncrypted(unencrypted.get().encryption(), node);
     }
     return withoutFamily(node)
-        .map(network -> "network " + network.name() + " has IPv6, which the kernel there does not know").orElse("");
+        .map(network -> "network " + network.name() + " has IPv6, which the kernel there does not support").orElse("");
   }
 
   private String failure() {
@@ -91,7 +91,7 @@ public record RequestedNetworks(List<RequestedNetwork> networks, boolean attachm
 
   private static String whyNotCarried(Map<String, String> labels) {
     return labels.containsKey(NetworkLabels.CARRIES)
-        ? reported(labels, NetworkLabels.MISSING, "swarmd there cannot carry networks")
+        ? reported(labels, NetworkLabels.MISSING, "swarmd there does not support networks")
         : "swarmd there is of a release without networks";
   }
 

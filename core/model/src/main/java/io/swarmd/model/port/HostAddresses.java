@@ -86,8 +86,8 @@ public final class HostAddresses {
   private static Optional<String> validate(String text, List<PortConfig> published) {
     Optional<Part> part = part(text);
     if (part.isEmpty()) {
-      return Optional.of("\"" + text + "\" is no IP address: write 127.0.0.1 for all ports of the service,"
-          + " or 127.0.0.1:8080:80 for port 80 published as 8080");
+      return Optional.of("\"" + text + "\" is not an IP address: write 127.0.0.1 for all ports of the service, or "
+          + "127.0.0.1:8080:80 for port 80 published as 8080");
     }
     Matcher unbracketed = IPV6_AND_PORT.matcher(text);
     if (unbracketed.matches()) {
@@ -101,7 +101,7 @@ public final class HostAddresses {
     }
     String ports = published.stream().map(HostAddresses::name).collect(Collectors.joining(", "));
     return Optional.of("the service does not publish the port of \"" + text + "\""
-        + (ports.isEmpty() ? ", nor any other" : ": write one of " + ports + " behind the address"));
+        + (ports.isEmpty() ? ", nor any other" : ": write one of " + ports + " after the address"));
   }
 
   private static String name(PortConfig port) {

@@ -56,7 +56,7 @@ public final class ProblemRules {
       return Optional.of(ofNode(node, "is " + status.getState().name().toLowerCase(Locale.ROOT))
           .setCountsFrom(WireTime.timestamp(WireTime.instant(node.getMeta().getUpdatedAt()).plus(PATIENCE))).build());
     }
-    return DiskLabels.full(node.getDescription()).map(why -> ofNode(node, "takes no new tasks: " + why).build());
+    return DiskLabels.full(node.getDescription()).map(why -> ofNode(node, "accepts no new tasks: " + why).build());
   }
 
   private static Problem.Builder ofNode(Node node, String text) {
@@ -67,7 +67,7 @@ public final class ProblemRules {
   public static Optional<Problem> ofManagers(int managers, List<Node> unreachable) {
     int spare = (managers - 1) / 2 - unreachable.size();
     return unreachable.isEmpty() ? Optional.empty() : Optional.of(of(MANAGERS, MANAGERS, names(unreachable),
-        (unreachable.size() == 1 ? "manager is" : "managers are") + " not reached by the leader; "
+        (unreachable.size() == 1 ? "manager is" : "managers are") + " unreachable from the leader; "
             + (spare > 0 ? spare + " more may fail" : "no other manager may fail")).setGrave(true).build());
   }
 
@@ -82,7 +82,7 @@ public final class ProblemRules {
     }
     return Optional.of(of(UPGRADE, UPGRADE, names(older), "still " + (older.size() == 1 ? "runs " : "run ")
         + older.stream().map(ProblemRules::version).distinct().collect(Collectors.joining(" or "))
-        + ": the upgrade to " + version(newestFirst.getFirst()) + " is half done"
+        + ": the upgrade to " + version(newestFirst.getFirst()) + " is incomplete"
         + (older.stream().anyMatch(ProblemRules::isManager) ? "; new features wait for the last manager" : "")).build());
   }
 

@@ -101,16 +101,16 @@ public final class ServiceProblems {
     Optional<String> obstacle = waiting.stream().map(task -> task.getStatus().getErr()).filter(error -> !error.isEmpty()).sorted()
         .findFirst();
     if (obstacle.isPresent()) {
-      return problem(waiting.size() + (waiting.size() == 1 ? " task waits: " : " tasks wait: ") + obstacle.get());
+      return problem(waiting.size() + (waiting.size() == 1 ? " task pending: " : " tasks pending: ") + obstacle.get());
     }
-    String count = (isJob ? done : running) + " of " + wanted + (isJob ? " are done" : " run");
+    String count = (isJob ? done : running) + " of " + wanted + (isJob ? " are done" : " running");
     Optional<Task> failure = tasks.stream().filter(task -> hasFailed(task) || (!isJob && TaskStates.completed(task)))
         .max(TaskTime.OLDEST_FIRST)
         .filter(task -> startsSince.isEmpty() || (time(task).isAfter(startsSince.get().minus(RECENT))
             && missing.stream().anyMatch(next -> next.getSpecVersion().equals(task.getSpecVersion()))));
     if (failure.isPresent()) {
       String error = failure.get().getStatus().getErr();
-      return problem(count + (TaskStates.completed(failure.get()) ? "; the last task ended with exit code 0"
+      return problem(count + (TaskStates.completed(failure.get()) ? "; the last task exited with code 0"
           : "; the last failure: " + (error.isEmpty() ? failure.get().getStatus().getMessage() : error)))
           .setSince(WireTime.timestamp(time(failure.get())));
     }

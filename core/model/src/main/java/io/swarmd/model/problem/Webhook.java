@@ -50,8 +50,8 @@ public final class Webhook {
 
   /** One line for each. */
   public static String text(WebhookSettings to, List<Notice> notices) {
-    return notices.stream().map(notice -> line(to, notice.getEnded() ? "OK again: " + endedSubject(notice.getProblem())
-        : "Needs a look: " + subject(notice.getProblem()) + ": " + notice.getProblem().getText()))
+    return notices.stream().map(notice -> line(to, notice.getEnded() ? "Resolved: " + endedSubject(notice.getProblem())
+        : "Problem: " + subject(notice.getProblem()) + ": " + notice.getProblem().getText()))
         .collect(Collectors.joining("\n"));
   }
 
@@ -61,7 +61,7 @@ public final class Webhook {
   }
 
   public static String testText(WebhookSettings to) {
-    return line(to, "This is a test. What needs a look will be sent here.");
+    return line(to, "This is a test. Alerts will be sent here.");
   }
 
   private static String line(WebhookSettings to, String text) {

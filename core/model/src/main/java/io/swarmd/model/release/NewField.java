@@ -61,7 +61,7 @@ public record NewField(FieldDescriptor field, Release since, Meanwhile meanwhile
       refuse(Node.getDescriptor(), "tunnel", THIRD, "a WireGuard key"),
       refuse(Service.getDescriptor(), "waits_for_others", THIRD, "a start order"),
       refuse(Service.getDescriptor(), "scheduled_runs", THIRD, "a schedule"),
-      refuse(Service.getDescriptor(), "scaling", THIRD, "scaling by load"),
+      refuse(Service.getDescriptor(), "scaling", THIRD, "autoscaling"),
       refuse(Service.getDescriptor(), "rollout", THIRD, "an update with canaries or blue-green"),
       refuse(Task.getDescriptor(), "waits_for_others", THIRD, "a start order"),
       refuse(Task.getDescriptor(), "task_set", THIRD, "a blue-green update"),

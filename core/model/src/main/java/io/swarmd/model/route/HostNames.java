@@ -27,7 +27,7 @@ public final class HostNames {
     String domain = ascii(domain(text).replaceFirst("\\.$", ""));
     if (domain.length() > LONGEST || !Stream.of(domain.split("\\.", -1)).allMatch(PART.asMatchPredicate())) {
       throw new IllegalArgumentException("'" + VisibleText.value(text)
-          + "' is no host name: write letters, digits and - between dots, as in shop.example.com");
+          + "' is not a host name: write letters, digits and - between dots, as in shop.example.com");
     }
     if (domain.matches("(.*\\.)?\\d+")) {
       throw new IllegalArgumentException(text + " is an address: a route needs a host name");

@@ -80,7 +80,7 @@ public record Route(String host, int port, String path, boolean strip, boolean p
     List<Route> routes = new ArrayList<>();
     for (String text : texts) {
       Route route = parse(text);
-      require(routes.stream().noneMatch(other -> other.name().equals(route.name())), route.name() + " is there twice");
+      require(routes.stream().noneMatch(other -> other.name().equals(route.name())), route.name() + " is listed twice");
       routes.add(route);
     }
     return List.copyOf(routes);
@@ -107,14 +107,14 @@ public record Route(String host, int port, String path, boolean strip, boolean p
       String key = word.contains("=") ? word.substring(0, word.indexOf('=') + 1) : word;
       require(List.of(STRIP, PLAIN, H2C, REDIRECT, CERT, USERS).contains(key), "'" + VisibleText.value(word) + "' is none of "
           + "strip, plain, h2c, redirect=HOST, cert=SECRET and users=SECRET; put commas between routes");
-      require(options.put(key, word.substring(key.length())) == null, key + " is there twice");
+      require(options.put(key, word.substring(key.length())) == null, key + " is listed twice");
     }
     return options;
   }
 
   static int port(String text) {
     int port = text.matches("\\d{1,5}") ? Integer.parseInt(text) : 0;
-    require(port >= 1 && port <= LAST_PORT, "'" + VisibleText.value(text) + "' is no port from 1 to " + LAST_PORT);
+    require(port >= 1 && port <= LAST_PORT, "'" + VisibleText.value(text) + "' is not a port from 1 to " + LAST_PORT);
     return port;
   }
 
@@ -122,7 +122,7 @@ public record Route(String host, int port, String path, boolean strip, boolean p
     require(text.length() <= LONGEST_PATH, "a path may have " + LONGEST_PATH + " characters, and this one has " + text.length());
     String path = text.replaceFirst("/$", "");
     require(text.startsWith("/") && Stream.of(path.split("/", -1)).skip(1).allMatch(PATH_PART.asMatchPredicate()),
-        "'" + VisibleText.value(text) + "' is no path: write letters, digits and .-_~ between slashes");
+        "'" + VisibleText.value(text) + "' is not a path: write letters, digits and .-_~ between slashes");
     return path;
   }
 

@@ -57,7 +57,7 @@ public record RequestedReplicas(ServiceSpec spec, long count, Optional<ScalingSt
           .setCause(asked == present ? Cause.BOUNDS : sender));
     }
     String warning = asBefore && count == present && sent != present
-        ? name(spec) + " keeps its " + ScalingText.tasks(present) + ": it is scaled by load, and the file has replicas: " + sent
+        ? name(spec) + " keeps its " + ScalingText.tasks(present) + ": it is autoscaled, and the file has replicas: " + sent
             + " as before"
         : warning(spec, scaling.get(), asked, count);
     return new RequestedReplicas(withCount(spec, asked), count, Optional.of(status.build()), warning);
@@ -82,10 +82,10 @@ public record RequestedReplicas(ServiceSpec spec, long count, Optional<ScalingSt
 
   private static String warning(ServiceSpec spec, Scaling scaling, long asked, long count) {
     if (count == 0) {
-      return name(spec) + " has 0 tasks: it is not scaled by load until you set more";
+      return name(spec) + " has 0 tasks: it is not autoscaled until you set more";
     }
     return count == asked ? "" : name(spec) + " gets " + ScalingText.tasks(count) + ", not " + asked
-        + ": it is scaled by load from " + scaling.min() + " to " + scaling.max();
+        + ": it is autoscaled from " + scaling.min() + " to " + scaling.max();
   }
 
   private static String name(ServiceSpec spec) {

@@ -91,10 +91,10 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
     boolean helper = isOfHelper(service);
     String named = helper ? HELPER : LABELS.stream().filter(service::containsLabels).findFirst().orElseThrow();
     if (!spec.hasReplicated()) {
-      throw new InvalidLabelException(named, "only replicated services can be scaled by load, not global ones or jobs");
+      throw new InvalidLabelException(named, "only replicated services can be autoscaled, not global ones or jobs");
     }
     if (Schedule.isSet(service)) {
-      throw new InvalidLabelException(named, "a service that runs by a schedule cannot be scaled by load");
+      throw new InvalidLabelException(named, "a scheduled service cannot be autoscaled");
     }
     List<ScalingTarget> targets = helper ? List.of(HELPER_TARGET) : targets(spec);
     if (targets.isEmpty()) {
@@ -105,7 +105,7 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
     String least = helper ? HELPER_MIN : MIN;
     String most = helper ? HELPER_MAX : MAX;
     if (!service.containsLabels(most)) {
-      throw new InvalidLabelException(named, "there is no label " + most + " with the highest number of tasks");
+      throw new InvalidLabelException(named, "there is no label " + most + " with the maximum number of tasks");
     }
     int min = service.containsLabels(least) ? number(service, least, "", MOST_TASKS) : 1;
     int max = number(service, most, "", MOST_TASKS);
@@ -123,7 +123,7 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
         boolean ofDoors = kind == ScalingTarget.Kind.REQUESTS;
         int percent = number(spec.getAnnotations(), kind.label(), ofDoors ? "" : " *%?", MOST_PERCENT);
         if (ofDoors && !spec.getAnnotations().containsLabels(Route.LABEL)) {
-          throw new InvalidLabelException(kind.label(), "it needs the label " + Route.LABEL + ", as doors count the requests");
+          throw new InvalidLabelException(kind.label(), "it needs the label " + Route.LABEL + ", as proxies count the requests");
         }
         if (kind.whole(resources) == 0) {
           throw new InvalidLabelException(kind.label(),

@@ -37,13 +37,13 @@ public final class ScalingText {
       return "not scaled while it has 0 tasks";
     }
     return switch (service.getScaling().getReason()) {
-      case NO_FIGURES, UNRECOGNIZED -> "stays until its tasks have usage data";
+      case NO_FIGURES, UNRECOGNIZED -> "unchanged until its tasks have usage data";
       case FITS -> "the count fits the load";
-      case GROWS -> "grows: the load is above the target";
-      case AT_MAX -> "at its maximum: the load asks for more";
-      case AT_MIN -> "at its minimum: the load asks for less";
-      case WAITS_TO_SHRINK -> "shrinks once the load has been below the target for 5 minutes";
-      case WAITS_FOR_UPDATE -> "shrinks once its update has ended";
+      case GROWS -> "scaling up: the load is above the target";
+      case AT_MAX -> "at its maximum: the load needs more";
+      case AT_MIN -> "at its minimum: the load needs less";
+      case WAITS_TO_SHRINK -> "scales down once the load has been below the target for 5 minutes";
+      case WAITS_FOR_UPDATE -> "scales down once its update has finished";
       case LEFT_TO_HELPER -> "not scaled by managers while docker-swarm-autoscaler runs";
     };
   }

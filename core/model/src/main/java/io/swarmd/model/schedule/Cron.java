@@ -73,7 +73,7 @@ public final class Cron {
     try {
       return ZoneId.of(name);
     } catch (DateTimeException unknown) {
-      throw new InvalidScheduleException("'" + name + "' is no time zone: write one such as Europe/Berlin or UTC");
+      throw new InvalidScheduleException("'" + name + "' is not a time zone: write one such as Europe/Berlin or UTC");
     }
   }
 
@@ -90,7 +90,7 @@ public final class Cron {
     } catch (DateTimeParseException tooLong) {
       // Has more digits than anybody means.
     }
-    throw new InvalidScheduleException("'" + span + "' is no length of time: write one such as 90s, 10m or 1h30m");
+    throw new InvalidScheduleException("'" + span + "' is not a duration: write one such as 90s, 10m or 1h30m");
   }
 
   /**

@@ -108,7 +108,7 @@ record CronFields(long seconds, long minutes, long hours, long days, long months
     List<String> words = List.of(expression.strip().split("\\s+"));
     if (words.size() != 5 && words.size() != 6) {
       throw new InvalidScheduleException("'" + expression
-          + "' has not 5 fields: write minute, hour, day, month and weekday, such as '0 3 * * *'");
+          + "' does not have 5 fields: write minute, hour, day, month and weekday, such as '0 3 * * *'");
     }
     boolean withSeconds = words.size() == 6;
     List<String> five = withSeconds ? words.subList(1, 6) : words;
@@ -117,7 +117,7 @@ record CronFields(long seconds, long minutes, long hours, long days, long months
         Field.HOURS.parse(five.get(1)), Field.DAYS.parse(five.get(2)), Field.MONTHS.parse(five.get(3)),
         weekdays | weekdays >> 7 & 1, restricted(five.get(2)) && restricted(five.get(4)));
     if (fields.from(LocalDateTime.of(2000, 1, 1, 0, 0)).isEmpty()) {
-      throw new InvalidScheduleException("'" + expression + "' never comes: no such day exists");
+      throw new InvalidScheduleException("'" + expression + "' never fires: no such day exists");
     }
     return fields;
   }

@@ -93,7 +93,7 @@ public record ExecJob(String name, Schedule schedule, TaskCommand command, boole
       }
       String key = parts.group(3).toLowerCase(Locale.ROOT);
       if (!label.startsWith(PREFIX)) {
-        warnings.accept("labels ofelia." + parts.group(1) + ".* are ignored: make a service with the label " + Schedule.LABEL);
+        warnings.accept("labels ofelia." + parts.group(1) + ".* are ignored: create a service with the label " + Schedule.LABEL);
       } else if (KEYS.contains(key)) {
         jobs.computeIfAbsent(parts.group(2), name -> new TreeMap<>()).put(key, value);
       } else {

@@ -39,8 +39,8 @@ public record TimeLimit(String text, Duration span) {
       return Optional.empty();
     }
     return Optional.of("label " + LABEL + (Schedule.isJobOrScheduled(spec)
-        ? ": '" + VisibleText.value(text) + "' is no time from 1s to a year, write for example 90s, 10m or 1h30m"
-        : " needs a job or a schedule: the tasks of other services have no end"));
+        ? ": '" + VisibleText.value(text) + "' is not a duration from 1s to a year, write for example 90s, 10m or 1h30m"
+        : " needs a job or a schedule: the tasks of other services run indefinitely"));
   }
 
   /** Whether the current run has timed out. It then gets no more tasks. */

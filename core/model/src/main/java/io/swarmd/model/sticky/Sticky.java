@@ -106,7 +106,7 @@ public enum Sticky {
   private static Optional<String> conflict(ServiceSpec spec) {
     Annotations labels = spec.getAnnotations();
     if (spec.hasReplicatedJob() || spec.hasGlobalJob() || Schedule.isSet(labels)) {
-      return Optional.of("jobs and services with a schedule have no lasting slots; use a constraint");
+      return Optional.of("jobs and services with a schedule have no persistent slots; use a constraint");
     }
     if (spec.hasGlobal()) {
       return Optional.of("tasks of a global service stay on their nodes anyway");

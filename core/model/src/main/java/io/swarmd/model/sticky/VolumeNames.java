@@ -55,7 +55,7 @@ public final class VolumeNames {
 
   /** Such as "volume shop_db" or "folder /srv/shop/data". */
   public static String describe(String name) {
-    return (isFolder(name) ? "folder " : "volume ") + source(name);
+    return (isFolder(name) ? "directory " : "volume ") + source(name);
   }
 
   /** What decides which team owns it. */

@@ -15,7 +15,7 @@ final class Budget {
   void spend(long amount) {
     work -= amount;
     if (amount > BYTES_MAX || work < 0) {
-      throw new IllegalArgumentException("the template makes too much: at most " + (BYTES_MAX >> 20)
+      throw new IllegalArgumentException("the template exceeds its limits: at most " + (BYTES_MAX >> 20)
           + " MiB of text, and " + (WORK_MAX >> 20) + " million steps");
     }
   }

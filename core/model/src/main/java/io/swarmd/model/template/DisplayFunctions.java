@@ -60,7 +60,7 @@ final class DisplayFunctions {
   }
 
   private static Value split(List<Value> arguments, Budget budget) {
-    checkCount(arguments, 2, "split takes a string and what parts it");
+    checkCount(arguments, 2, "split takes a string and a separator");
     String text = Functions.text(arguments.getFirst());
     budget.spend(text.length());
     return Value.sequence(Arrays.stream(text.split(Pattern.quote(Functions.text(arguments.getLast())), -1))
@@ -68,7 +68,7 @@ final class DisplayFunctions {
   }
 
   private static Value join(List<Value> arguments, Budget budget) {
-    checkCount(arguments, 2, "join takes several strings and what is to stand between them");
+    checkCount(arguments, 2, "join takes several strings and a separator");
     if (!(arguments.getFirst() instanceof Sequence(List<Value> values))) {
       throw new IllegalArgumentException("join of a value of type " + arguments.getFirst().type());
     }
@@ -79,7 +79,7 @@ final class DisplayFunctions {
   }
 
   private static Value pad(List<Value> arguments, Budget budget) {
-    checkCount(arguments, 3, "pad takes a string and how many blanks stand before and after it");
+    checkCount(arguments, 3, "pad takes a string and the number of spaces before and after it");
     String text = Functions.text(arguments.getFirst());
     long before = count(arguments.get(1));
     long after = count(arguments.get(2));
@@ -88,7 +88,7 @@ final class DisplayFunctions {
   }
 
   private static Value truncate(List<Value> arguments, Budget budget) {
-    checkCount(arguments, 2, "truncate takes a string and how many characters stay");
+    checkCount(arguments, 2, "truncate takes a string and a length");
     String text = Functions.text(arguments.getFirst());
     budget.spend(text.length());
     return new Text(Utf8.first(text, (int) Math.min(count(arguments.getLast()), Integer.MAX_VALUE)));
@@ -99,7 +99,7 @@ final class DisplayFunctions {
     if (value instanceof Whole(long number) && number >= 0) {
       return Math.min(number, Integer.MAX_VALUE);
     }
-    throw new IllegalArgumentException("a count is a whole number from 0 on");
+    throw new IllegalArgumentException("a count must be a non-negative integer");
   }
 
   /** Formats values as JSON in one line. */

@@ -64,7 +64,7 @@ final class Functions {
   /** An element of a map (empty when missing), of a sequence, or a byte of a text. */
   private static Value index(List<Value> arguments) {
     if (arguments.isEmpty()) {
-      throw new IllegalArgumentException("index takes a map or a string, and where to look");
+      throw new IllegalArgumentException("index takes a map or a string, and a key or position");
     }
     Value found = arguments.getFirst();
     for (Value key : arguments.subList(1, arguments.size())) {
@@ -112,7 +112,7 @@ final class Functions {
   /** Joins texts with the first argument as separator. */
   private static Value join(List<Value> arguments, Budget budget) {
     if (arguments.isEmpty()) {
-      throw new IllegalArgumentException("join takes a separator and what it is to join");
+      throw new IllegalArgumentException("join takes a separator and the values to join");
     }
     List<String> texts = arguments.stream().map(Functions::text).toList();
     List<String> parts = texts.subList(1, texts.size());

@@ -166,7 +166,7 @@ final class Lexer {
     Matcher number = NUMBER.matcher(input).region(position, input.length());
     boolean found = number.lookingAt() && number.group().chars().anyMatch(character -> isDigit((char) character));
     if (!found || number.end() < input.length() && isNamePart(input.charAt(number.end()))) {
-      throw source.fault(position, "this is no number");
+      throw source.fault(position, "this is not a number");
     }
     add(Kind.NUMBER, number.group(), position, spaced);
     position = number.end();

@@ -22,7 +22,7 @@ final class Literals {
       case CHARACTER -> character(token.text());
       case QUOTED -> new Text(unescaped(token.text()));
       case RAW -> new Text(token.text().replace("\r", ""));
-      default -> throw new IllegalArgumentException(token.shown() + " is no literal");
+      default -> throw new IllegalArgumentException(token.shown() + " is not a literal");
     };
   }
 
@@ -43,7 +43,7 @@ final class Literals {
           ? new Whole(sign * Long.parseLong(digits.replaceFirst("0[oO]?", ""), 8))
           : new Whole(Long.parseLong(text));
     } catch (NumberFormatException unreadable) {
-      throw new IllegalArgumentException("\"" + Source.shown(text) + "\" is no number this language has");
+      throw new IllegalArgumentException("\"" + Source.shown(text) + "\" is not a supported number");
     }
   }
 
@@ -99,7 +99,7 @@ final class Literals {
         // reported below, with all other invalid escapes
       }
     }
-    throw new IllegalArgumentException("\"" + Source.shown(text) + "\" has an escape that is none");
+    throw new IllegalArgumentException("\"" + Source.shown(text) + "\" has an invalid escape");
   }
 
   /** The UTF-8 bytes of a character. */

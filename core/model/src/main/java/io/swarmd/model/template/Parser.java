@@ -79,7 +79,7 @@ final class Parser {
 
   private Optional<Node> keyword(Token word, Token open) {
     if (++depth > DEPTH_MAX) {
-      throw source.fault(open.at(), "actions enclose one another more than " + DEPTH_MAX + " deep");
+      throw source.fault(open.at(), "actions are nested more than " + DEPTH_MAX + " deep");
     }
     Optional<Node> made = switch (word.text()) {
       case "if", "with" -> Optional.of(branching(word.text(), open));
@@ -262,7 +262,7 @@ final class Parser {
       if (declares) {
         variables.addAll(taking);
         if (variables.size() > VARIABLES_MAX) {
-          throw source.fault(at, "more than " + VARIABLES_MAX + " variables are in sight");
+          throw source.fault(at, "more than " + VARIABLES_MAX + " variables are in scope");
         }
       }
       return new Pipeline(List.copyOf(taking), declares, commands, at);
@@ -297,7 +297,7 @@ final class Parser {
         Token first = tokens.peek();
         commands.add(command());
         if (!(commands.getLast().first() instanceof Operand.Function)) {
-          throw source.fault(first.at(), first.shown() + " takes no value from the pipeline: it is no function");
+          throw source.fault(first.at(), first.shown() + " takes no value from the pipeline: it is not a function");
         }
       }
       return List.copyOf(commands);
@@ -318,7 +318,7 @@ final class Parser {
       }
       Operand first = operands.getFirst();
       if (operands.size() > 1 && !(first instanceof Operand.Function)) {
-        throw source.fault(begin.at(), begin.shown() + " takes no arguments: it is no function");
+        throw source.fault(begin.at(), begin.shown() + " takes no arguments: it is not a function");
       }
       if (first instanceof Operand.Literal(Value.Nothing nothing, int at)) {
         throw source.fault(at, "nil is not a command");
@@ -344,7 +344,7 @@ final class Parser {
 
     private Operand nested(Token left) {
       if (++depth > Parser.DEPTH_MAX) {
-        throw source.fault(left.at(), "brackets enclose one another more than " + Parser.DEPTH_MAX + " deep");
+        throw source.fault(left.at(), "parentheses are nested more than " + Parser.DEPTH_MAX + " deep");
       }
       Pipeline pipeline = pipeline(false);
       tokens.expect(Kind.RIGHT);

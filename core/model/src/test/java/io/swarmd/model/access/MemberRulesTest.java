@@ -264,7 +264,7 @@ class MemberRulesTest {
       endpoint { ports { published_port: 8001 } ports { published_port: 8099 publish_mode: HOST } } |
       endpoint { ports { published_port: 9000 } } | publish port 9000: its ports are 8000-8099
       endpoint { ports { published_port: 7999 publish_mode: HOST } } | publish port 7999
-      endpoint { ports { target_port: 8001 } } | publish port 8001 without a number of its choice: its ports are 8000-8099
+      endpoint { ports { target_port: 8001 } } | publish port 8001 without an explicit port number: its ports are 8000-8099
       endpoint { ports { target_port: 80 publish_mode: HOST } } | publish port 80 without
       task { networks { target: 'front' aliases: 'db.example.com' } container { hostname: 'any' } } |
       task { networks { target: 'public' aliases: ['web', 'shop_www'] } container { hostname: '{{.Node.Hostname}}' } } |
@@ -348,7 +348,7 @@ class MemberRulesTest {
       ipam { configs { subnet: '198.51.100.0/24' } } | use the subnet 198.51.100.0/24: its addresses are not private
       ipam { configs { subnet: '192.168.7.0/24' } } | use the subnet 192.168.7.0/24: a node has
       ipam { configs { subnet: '10.5.0.0/16' } } | use the subnet 10.5.0.0/16: it overlaps
-      ipam { configs { subnet: 'ten' } } | use the subnet ten: it is no subnet
+      ipam { configs { subnet: 'ten' } } | use the subnet ten: it is not a subnet
       """)
   void networksAreOverlaysWithSubnetsOfTheirOwn(String fields, String mayNot) {
     expect(parse(NetworkSpec.newBuilder(), "annotations { name: 'shop_new' }")
@@ -374,7 +374,7 @@ class MemberRulesTest {
   @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
       annotations { name: 'shop_key' } templating { name: 'golang' } driver {} |
       annotations { name: 'ca' } |
-      annotations { name: 'Bank' } | take the name Bank: the policy keeps it for a shared secret
+      annotations { name: 'Bank' } | take the name Bank: the policy reserves it for a shared secret
       annotations { name: 'shop_a' labels { key: 'swarmd.registry' value: 'example.com' } } | set the label swarmd.registry
       """)
   void secretsTakeNoSharedNamesAndAreNoLogins(String fields, String mayNot) {

@@ -46,7 +46,7 @@ class QuotaRulesTest {
         .isEqualTo("have 109 replicas: its quota holds 8 such tasks, and 100 more may wait");
     assertThat(refusal(SHOP, spec -> spec.getReplicatedBuilder().setReplicas(-1))).startsWith("have 18446744073709551615");
     assertThat(refusal(Team.getDefaultInstance(), spec -> spec.getReplicatedBuilder().setReplicas(10_001)))
-        .isEqualTo("have 10001 replicas: 10000 are the most");
+        .isEqualTo("have 10001 replicas: 10000 is the maximum");
     assertThat(refusal(SHOP, spec -> spec.getReplicatedJobBuilder().setMaxConcurrent(8).setTotalCompletions(10_000))).isEmpty();
     assertThat(refusal(SHOP, spec -> spec.getReplicatedJobBuilder().setMaxConcurrent(8).setTotalCompletions(10_001)))
         .contains("10001 completions");

@@ -42,15 +42,15 @@ class CertificateTextTest {
         Arguments.of(CERTIFICATE + Samples.key("CERTIFICATE"), "a malformed certificate"),
         Arguments.of(Samples.block("CERTIFICATE", padded), "a malformed certificate"),
         Arguments.of(CERTIFICATE + Samples.block("DH PARAMETERS", new byte[9]),
-            "a block \"DH PARAMETERS\" that is no certificate"),
+            "a block \"DH PARAMETERS\" that is not a certificate"),
         Arguments.of(CERTIFICATE + Samples.block("odd\tlabel", new byte[9]),
-            "a block of an unknown kind that is no certificate"),
+            "a block of an unknown kind that is not a certificate"),
         Arguments.of(CERTIFICATE + CERTIFICATE.substring(0, 200),
             "a block \"CERTIFICATE\" that is incomplete or damaged"),
-        Arguments.of(CERTIFICATE + "MIGHAgEAMBMGByqGSM49AgEG\n", "something behind the last certificate that is none"),
-        Arguments.of(CERTIFICATE + "MIGHAgEAMBMGByqGSM49Ag==\n", "something behind the last certificate that is none"),
+        Arguments.of(CERTIFICATE + "MIGHAgEAMBMGByqGSM49AgEG\n", "unexpected data after the last certificate"),
+        Arguments.of(CERTIFICATE + "MIGHAgEAMBMGByqGSM49Ag==\n", "unexpected data after the last certificate"),
         Arguments.of(text((CERTIFICATE + KEY).getBytes(StandardCharsets.UTF_16LE)), "a private key"),
-        Arguments.of("\0\1" + CERTIFICATE, "bytes that are no text"));
+        Arguments.of("\0\1" + CERTIFICATE, "binary data"));
   }
 
   @ParameterizedTest

@@ -33,7 +33,7 @@ class UnknownLabelsTest {
   @CsvSource({
     "node.labels.zon == x, 'no node has the label of constraint ''node.labels.zon==x'': tasks wait until one has it'",
     "node.labels.Zone==x, 'no node has the label of constraint ''node.labels.Zone==x'': tasks wait until one has it'",
-    "engine.labels.zone!=x, 'no node has the label of constraint ''engine.labels.zone!=x'': it keeps tasks off no node'"
+    "engine.labels.zone!=x, 'no node has the label of constraint ''engine.labels.zone!=x'': it excludes no node'"
   })
   void aLabelThatNoNodeHasIsNamed(String constraint, String warning) {
     assertThat(warnings("true", constraint)).containsExactly(warning);

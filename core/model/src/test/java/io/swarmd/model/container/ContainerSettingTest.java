@@ -51,21 +51,21 @@ class ContainerSettingTest {
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
       "privileged          | yes            | \"yes\" is neither true nor false",
-      "shm-size            | lots           | \"lots\" is no size: write 64m",
-      "devices             | dri            | \"dri\" is no device: write /dev/dri or /dev/sda:/dev/xvda:r",
-      "device-cgroup-rules | x              | \"x\" is no rule for devices: write c 1:3 mr",
-      "gpus                | none           | \"none\" asks for no GPUs: write all, 2 or device=0,1",
-      "gpus                | 2,device=0     | \"2,device=0\" asks for no GPUs: write all, 2 or device=0,1",
-      "gpus                | 1,divers=x     | \"1,divers=x\" asks for no GPUs: write all, 2 or device=0,1",
+      "shm-size            | lots           | \"lots\" is not a size: write 64m",
+      "devices             | dri            | \"dri\" is not a device: write /dev/dri or /dev/sda:/dev/xvda:r",
+      "device-cgroup-rules | x              | \"x\" is not a device rule: write c 1:3 mr",
+      "gpus                | none           | \"none\" requests no GPUs: write all, 2 or device=0,1",
+      "gpus                | 2,device=0     | \"2,device=0\" requests no GPUs: write all, 2 or device=0,1",
+      "gpus                | 1,divers=x     | \"1,divers=x\" requests no GPUs: write all, 2 or device=0,1",
       "ipc                 | service:db     | \"service:db\" is impossible on a cluster: that container may run on another node",
       "ipc                 | mine           | \"mine\" is not host, private, shareable or none",
       "pid                 | mine           | \"mine\" is not host",
       "annotations         | a              | \"a\" has no name and value: write com.example.team=blue",
-      "blkio-config        | weight=/dev/a:1 | \"weight=/dev/a:1\" is wrong: write weight=300",
-      "blkio-config        | device_read_bps=1 | \"device_read_bps=1\" is wrong: write device_read_bps=/dev/sda:100",
-      "cpuset              | one            | \"one\" names no processors: write 0-3 or 0,2",
-      "cpu-shares          | 1.5            | \"1.5\" is no whole number",
-      "selinux             | /data          | \"/data\" is wrong: write z for all mounts, or /data:z for the one at /data"})
+      "blkio-config        | weight=/dev/a:1 | \"weight=/dev/a:1\" is invalid: write weight=300",
+      "blkio-config        | device_read_bps=1 | \"device_read_bps=1\" is invalid: write device_read_bps=/dev/sda:100",
+      "cpuset              | one            | \"one\" is not a CPU list: write 0-3 or 0,2",
+      "cpu-shares          | 1.5            | \"1.5\" is not an integer",
+      "selinux             | /data          | \"/data\" is invalid: write z for all mounts, or /data:z for the one at /data"})
   void aWrongValueIsNamed(String attribute, String value, String fault) {
     assertThat(ContainerSetting.validate(service(attribute, value))).contains("label swarmd." + attribute + ": " + fault);
   }

@@ -52,13 +52,13 @@ class HostAddressesTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
-      "localhost|'label swarmd.host-ip: \"localhost\" is no IP address: write 127.0.0.1 for all ports of the service, or "
+      "localhost|'label swarmd.host-ip: \"localhost\" is not an IP address: write 127.0.0.1 for all ports of the service, or "
           + "127.0.0.1:8080:80 for port 80 published as 8080'",
-      "127.0.0.1,|'label swarmd.host-ip: \"\" is no IP address: write 127.0.0.1 for all ports of the service, or "
+      "127.0.0.1,|'label swarmd.host-ip: \"\" is not an IP address: write 127.0.0.1 for all ports of the service, or "
           + "127.0.0.1:8080:80 for port 80 published as 8080'",
       "::1:443:443|'label swarmd.host-ip: \"::1:443:443\" is one IPv6 address: write [::1]:443:443 for the port'",
       "127.0.0.1:80:80|'label swarmd.host-ip: the service does not publish the port of \"127.0.0.1:80:80\": write one of "
-          + "8080:80/tcp, 443:443/tcp, 53:53/udp behind the address'"})
+          + "8080:80/tcp, 443:443/tcp, 53:53/udp after the address'"})
   void aFaultSaysWhatToWrite(String label, String fault) {
     assertThat(HostAddresses.validate(service(label))).contains(fault);
   }

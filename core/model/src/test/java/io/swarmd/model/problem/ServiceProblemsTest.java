@@ -26,6 +26,6 @@ class ServiceProblemsTest {
   @ValueSource(strings = {"waits for the backup of volume media", "waits for the restore of volume media"})
   void taskThatWaitsForItsVolumeNeedsNoLookAndHidesNoOther(String held) {
     assertThat(withWaitingTasks(held)).isEmpty();
-    assertThat(withWaitingTasks(held, "no suitable node")).contains("1 task waits: no suitable node");
+    assertThat(withWaitingTasks(held, "no suitable node")).contains("1 task pending: no suitable node");
   }
 }

@@ -62,7 +62,7 @@ class RolloutPolicyTest {
       canary=0                                   | swarmd.canary: '0' is neither a number
       canary=101%                                | swarmd.canary: '101%' is neither
       canary=99999999999                         | swarmd.canary: '99999999999' is neither
-      canary=1;canary.for=soon                   | swarmd.canary.for: 'soon' is no length of time
+      canary=1;canary.for=soon                   | swarmd.canary.for: 'soon' is not a duration
       canary=1;canary.on-failure=continue        | swarmd.canary.on-failure: 'continue' is neither rollback nor pause
       canary=1;canary.errors=80/m bad            | swarmd.canary.errors: '80/m bad' is not PORT/PATH BAD ALL
       canary=1;canary.errors=70000/m a b         | swarmd.canary.errors: '70000/m a b' is not

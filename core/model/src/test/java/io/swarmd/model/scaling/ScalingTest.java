@@ -49,7 +49,7 @@ class ScalingTest {
       .memory=70 .max=5        | swarmd.scale.memory: the service has no reservation or limit of memory
       .cpus=70 .max=5          | swarmd.scale.cpus: there is no such label, only swarmd.scale.cpu,
       swarmd.scale=true        | swarmd.scale: there is no such label
-      .cpu=70 .max=5 swarmd.schedule=@daily | swarmd.scale.cpu: a service that runs by a schedule cannot be scaled
+      .cpu=70 .max=5 swarmd.schedule=@daily | swarmd.scale.cpu: a scheduled service cannot be autoscaled
       """)
   void wrongLabelsAreRefusedWithTheReason(String labels, String fault) {
     assertThat(Scaling.validate(spec(labels, 1).build()).orElseThrow()).startsWith("label " + fault);
@@ -137,14 +137,14 @@ class ScalingTest {
   @Tag("looks-after-itself-24")
   @CsvSource(delimiter = '|', textBlock = """
       8 | COUNT_NOT_GIVEN |  1 |  8 |
-      8 | COUNT_OF_FILE   |  3 |  8 | keeps its 8 tasks: it is scaled by load, and the file has replicas: 3 as before
+      8 | COUNT_OF_FILE   |  3 |  8 | keeps its 8 tasks: it is autoscaled, and the file has replicas: 3 as before
       3 | COUNT_OF_FILE   |  3 |  3 |
       8 | COUNT_OF_FILE   |  4 |  4 |
       8 | COUNT_BY_HAND   |  3 |  3 |
-      8 | COUNT_BY_HAND   | 50 | 20 | gets 20 tasks, not 50: it is scaled by load from 2 to 20
-      8 | COUNT_OF_FILE   |  1 |  2 | gets 2 tasks, not 1: it is scaled by load from 2 to 20
-      8 | COUNT_OF_FILE   |  0 |  0 | has 0 tasks: it is not scaled by load until you set more
-      0 | COUNT_NOT_GIVEN |  1 |  0 | has 0 tasks: it is not scaled by load until you set more
+      8 | COUNT_BY_HAND   | 50 | 20 | gets 20 tasks, not 50: it is autoscaled from 2 to 20
+      8 | COUNT_OF_FILE   |  1 |  2 | gets 2 tasks, not 1: it is autoscaled from 2 to 20
+      8 | COUNT_OF_FILE   |  0 |  0 | has 0 tasks: it is not autoscaled until you set more
+      0 | COUNT_NOT_GIVEN |  1 |  0 | has 0 tasks: it is not autoscaled until you set more
       0 | COUNT_OF_FILE   |  3 |  3 |
       """)
   void deploysDoNotFightWithScaling(long present, CountSource source, long sent, long count, String warning) {

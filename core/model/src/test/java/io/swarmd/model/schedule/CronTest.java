@@ -68,17 +68,17 @@ class CronTest {
   @Tag("looks-after-itself-9")
   @CsvSource(delimiter = '|', textBlock = """
       60 * * * *    | '60' is not in the minutes, 0 to 59
-      0 0 30 2 *    | '0 0 30 2 *' never comes: no such day exists
+      0 0 30 2 *    | '0 0 30 2 *' never fires: no such day exists
       0 0 * * FOO   | 'foo' is not in the days of the week, 0 to 7 or sun to sat
       0 0 * 13 *    | '13' is not in the months, 1 to 12 or jan to dec
       0 5-3 * * *   | '5-3' in the hours ends before it begins
       */0 * * * *   | '*/0' in the minutes has the step 0
-      0 3 * *       | '0 3 * *' has not 5 fields: write minute, hour, day, month and weekday, such as '0 3 * * *'
+      0 3 * *       | '0 3 * *' does not have 5 fields: write minute, hour, day, month and weekday, such as '0 3 * * *'
       1,,2 * * * *  | '' is not in the minutes, 0 to 59
       @often        | '@often' is none of @yearly, @monthly, @weekly, @daily, @hourly and @every 1h30m
-      @every soon   | 'soon' is no length of time: write one such as 90s, 10m or 1h30m
-      @every 0s     | '0s' is no length of time: write one such as 90s, 10m or 1h30m
-      TZ=Moon 0 3 * * * | 'Moon' is no time zone: write one such as Europe/Berlin or UTC
+      @every soon   | 'soon' is not a duration: write one such as 90s, 10m or 1h30m
+      @every 0s     | '0s' is not a duration: write one such as 90s, 10m or 1h30m
+      TZ=Moon 0 3 * * * | 'Moon' is not a time zone: write one such as Europe/Berlin or UTC
       """)
   void refusesWithTheReason(String expression, String reason) {
     assertThatThrownBy(() -> Cron.parse(expression, ZoneOffset.UTC)).isInstanceOf(InvalidScheduleException.class)

@@ -42,7 +42,7 @@ class StickyTest {
 
   @Test
   void refusesWhatHasNoLastingSlotsOrTwoWriters() {
-    assertThat(validate("true", ServiceSpec.Builder::getReplicatedJobBuilder)).contains("no lasting slots");
+    assertThat(validate("true", ServiceSpec.Builder::getReplicatedJobBuilder)).contains("no persistent slots");
     assertThat(validate("true", spec -> spec.getAnnotationsBuilder().putLabels("swarmd.schedule", "@daily")))
         .contains("schedule");
     assertThat(validate("true", ServiceSpec.Builder::getGlobalBuilder)).contains("global");

@@ -160,8 +160,8 @@ class TemplateTest {
     "{{$x}}→1:2: undefined variable \"$x\"",
     "{{if true}}{{$x := 1}}{{end}}{{$x}}→1:31: undefined variable \"$x\"",
     "{{$x = 1}}→1:5: undefined variable \"$x\"",
-    "{{1 | 2}}→1:6: \"2\" takes no value from the pipeline: it is no function",
-    "{{.Name 1}}→1:2: \".Name\" takes no arguments: it is no function",
+    "{{1 | 2}}→1:6: \"2\" takes no value from the pipeline: it is not a function",
+    "{{.Name 1}}→1:2: \".Name\" takes no arguments: it is not a function",
     "{{nil}}→1:2: nil is not a command",
     "{{eq 1 \"a\"}}→1:2: incompatible types for comparison",
     "{{lt true false}}→1:2: values of type bool can't be compared",
@@ -171,9 +171,9 @@ class TemplateTest {
     "{{(.Name}}→1:8: unexpected the end of the action",
     "{{\"a\"\"b\"}}→1:5: unexpected \"b\" without a space before it",
     "{{'ab'}}→1:2: 'ab' is not one character",
-    "{{12ab}}→1:2: this is no number",
-    "{{99999999999999999999}}→1:2: \"99999999999999999999\" is no number this language has",
-    "{{\"\\z\"}}→1:2: \"\\z\" has an escape that is none",
+    "{{12ab}}→1:2: this is not a number",
+    "{{99999999999999999999}}→1:2: \"99999999999999999999\" is not a supported number",
+    "{{\"\\z\"}}→1:2: \"\\z\" has an invalid escape",
     "{{?}}→1:2: unexpected character \"?\"",
     "{{join 1 2}}→1:2: a string is wanted, and a value of type int is given",
     "{{printf \"%[1]d\" 1}}→1:2: printf: arguments are taken in their order, not by number",
@@ -228,9 +228,9 @@ class TemplateTest {
   @Test
   void deepNestingIsRefused() {
     assertThatThrownBy(() -> expanded("{{" + "(".repeat(100_000) + "1" + ")".repeat(100_000) + "}}"))
-        .hasMessageContaining("brackets enclose one another more than 100 deep");
+        .hasMessageContaining("parentheses are nested more than 100 deep");
     assertThatThrownBy(() -> expanded("{{if 1}}".repeat(100_000) + "{{end}}".repeat(100_000)))
-        .hasMessageContaining("actions enclose one another more than 100 deep");
+        .hasMessageContaining("actions are nested more than 100 deep");
     assertThat(expanded("{{if 0}}" + "{{else if 0}}".repeat(20_000) + "{{else}}x{{end}}")).isEqualTo("x");
   }
 

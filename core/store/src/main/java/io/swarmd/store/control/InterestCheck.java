@@ -51,8 +51,8 @@ public record InterestCheck(String loop, Interest interest) {
 
   private <T extends Message> Table<T> named(Table<T> table) {
     if (!interest.covers(table)) {
-      throw new AssertionError("control loop " + loop + " has to do with a " + table + " and does not say so: "
-          + "its interest() names what wakes it and what it looks up besides");
+      throw new AssertionError("control loop " + loop + " accesses a " + table
+          + " without declaring it: its interest() must list the kinds that wake it and those it looks up");
     }
     return table;
   }

@@ -42,7 +42,7 @@ public final class ObjectFailures {
       }
       if (!logged.getOrDefault(object, Instant.MIN).isAfter(now.minus(RETRY))) {
         logged.put(object, now);
-        log.error("a control loop skips {}, and goes on with the other objects", object, failure);
+        log.error("a control loop skips {} and continues with the other objects", object, failure);
       }
       return false;
     }

@@ -109,7 +109,7 @@ public abstract class Reconciler<K> implements ControlLoop {
   @Override
   public final List<Unit> onOutcome(Unit unit, Outcome outcome, StoreView snapshot, Instant now) {
     if (outcome instanceof Outcome.Refused refused) {
-      log.warn("a change of {} was refused: {}", unit.key(), refused.text());
+      log.warn("a change of {} was rejected: {}", unit.key(), refused.text());
     }
     work.settle(unit, outcome, now, key -> settled(key, outcome, now));
     return turn(snapshot, now);

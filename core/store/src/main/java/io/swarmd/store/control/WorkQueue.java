@@ -121,7 +121,7 @@ final class WorkQueue<K> {
     enqueueDue(now);
     for (int round = 0; !ready.isEmpty() && hasRoom(); round++) {
       if (round == ENDLESS) {
-        throw new IllegalStateException("looks at " + ready.getFirst() + " ask for another one without end");
+        throw new IllegalStateException("reconciling " + ready.getFirst() + " enqueues keys endlessly");
       }
       for (int left = ready.size(); left > 0 && hasRoom(); left--) {
         reconcile(ready.removeFirst(), reconcile);

@@ -75,7 +75,7 @@ final class EntryReader {
       transactions.add(new ChangeSet(version + 1, List.copyOf(changes), state.build(version + 1)));
     }
     if (!in.isAtEnd()) {
-      throw new EntryFormatException("an entry of the log is longer than what it says it holds");
+      throw new EntryFormatException("an entry of the log is longer than its declared contents");
     }
     return transactions;
   }

@@ -189,7 +189,7 @@ final class HeadRunner {
       long size = EntryWriter.sizeBound(proposed.unit(), transaction);
       if (size > ReplicatedLog.MAX_ENTRY_BYTES) {
         proposed.report(UnitWriter.outcome(new StoreException(Reason.TOO_LARGE, Reason.TOO_LARGE.text() + ": unit "
-            + proposed.unit().key() + " takes " + size + " bytes, the most is " + ReplicatedLog.MAX_ENTRY_BYTES)));
+            + proposed.unit().key() + " takes " + size + " bytes, the maximum is " + ReplicatedLog.MAX_ENTRY_BYTES)));
         return;
       }
       int changesBefore = transaction.changeCount();

@@ -262,10 +262,10 @@ public final class LocalStore implements Store, AutoCloseable {
     @Override
     public void failed(Throwable cause) {
       if (cause instanceof MemberRemovedException) {
-        log.info("the log takes no more entries: {}", cause.getMessage());
+        log.info("the log accepts no more entries: {}", cause.getMessage());
       } else {
         failure = Optional.ofNullable(cause.getMessage());
-        log.error("the log takes no more entries: this manager stops writing", cause);
+        log.error("the log accepts no more entries: this manager stops writing", cause);
       }
       stopped = true;
       loop.execute(LocalStore.this::stop);

@@ -140,8 +140,8 @@ public final class RouteTable {
     Optional<String> problem = known.or(() -> conflict(route, team))
         .or(() -> route.secrets().stream().filter(name -> secret(name).isEmpty()).findFirst()
             .map(name -> "there is no secret " + name + ": create it"))
-        .or(() -> Optional.of("doors reach tasks through an overlay network without IPsec, and the service has none: create one "
-            + "(docker network create -d overlay NAME) and add --network NAME")
+        .or(() -> Optional.of("proxies reach tasks through an overlay network without IPsec, and the service has none: create "
+            + "one (docker network create -d overlay NAME) and add --network NAME")
             .filter(_ -> network.isEmpty() && route.redirect().isEmpty()))
         .or(() -> limit(team));
     // During an update that changes its networks, the service has tasks in both.

@@ -84,7 +84,7 @@ final class FeedSubscription implements Subscription {
       }
       return false;
     } catch (RuntimeException mistake) {
-      log.error("a watcher failed to say whether changes matter to it", mistake);
+      log.error("a watcher's change filter failed", mistake);
       return true;
     }
   }

@@ -189,7 +189,7 @@ class ReconcilerTest {
   @Test
   void aKeyThatAsksForItselfWithoutEndIsNamed() {
     loop.onLook = key -> loop.enqueue(key.equals("a") ? "b" : "a");
-    assertThatThrownBy(() -> change("a")).isInstanceOf(IllegalStateException.class).hasMessageContaining("looks at a");
+    assertThatThrownBy(() -> change("a")).isInstanceOf(IllegalStateException.class).hasMessageContaining("reconciling a");
   }
 
   @Test

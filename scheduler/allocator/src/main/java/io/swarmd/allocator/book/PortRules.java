@@ -19,7 +19,7 @@ public record PortRules(int automaticFirst, int automaticLast, Set<Integer> forb
   /** @throws IllegalArgumentException if the range is invalid */
   public PortRules {
     if (automaticFirst < 1 || automaticLast > LAST || automaticFirst > automaticLast) {
-      throw new IllegalArgumentException(automaticFirst + "-" + automaticLast + " is no range of ports");
+      throw new IllegalArgumentException(automaticFirst + "-" + automaticLast + " is not a port range");
     }
     forbidden = Set.copyOf(forbidden);
   }

@@ -194,7 +194,7 @@ public final class ServiceRule {
       }
       Claim claim = new Claim.Port(number);
       if (book.portForbidden(number) && !book.holds(subject, claim)) {
-        throw new UnavailableException(Lack.NOTHING, "port " + describe(number) + " is kept for the machines themselves");
+        throw new UnavailableException(Lack.NOTHING, "port " + describe(number) + " is reserved for the hosts");
       }
       if (!book.take(subject, claim)) {
         throw new UnavailableException(Lack.port(number), "port " + describe(number) + " is already in use by another service");

@@ -216,7 +216,7 @@ public final class Rebalancer {
     TaskState desired = startsFirst(service) ? TaskState.RUNNING : TaskState.READY;
     Task newcomer = maker.make(maker.template(service, view, now), slot, desired).toBuilder()
         .setNodeId(move.target()).build();
-    log.info("service {} is spread anew: its slot {} moves from node {} to node {}",
+    log.info("rebalancing service {}: slot {} moves from node {} to node {}",
         service.getSpec().getAnnotations().getName(), slot.number(), name(move.old().getNodeId(), view),
         name(move.target(), view));
     launch(slot, List.of(Writes.asksTheSame(service), Writes.unchanged(move.old()), Writes.create(newcomer)),

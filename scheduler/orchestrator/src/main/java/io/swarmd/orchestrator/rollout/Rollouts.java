@@ -221,7 +221,7 @@ public final class Rollouts extends Reconciler<String> {
       return RolloutTransitions.promoted(service, policy);
     }
     String why = doubt.filter(it -> due || !now.isBefore(since.plus(FIRST_COUNTERS)))
-        .map(it -> (policy.promoteAfter().isPresent() ? "; time does not promote it, as " : "; ") + it).orElse("");
+        .map(it -> (policy.promoteAfter().isPresent() ? "; not promoted automatically, as " : "; ") + it).orElse("");
     return saying(service, UpdateState.PAUSED, text + why, now);
   }
 

@@ -85,7 +85,7 @@ class RolloutsTest {
   @Test
   void silentCountersPromoteNothingAndTheStatusSaysWhy() {
     serve(300, Map.of());
-    assertThat(message()).endsWith("; time does not promote it, as tasks of the new version report no error counters");
+    assertThat(message()).endsWith("; not promoted automatically, as tasks of the new version report no error counters");
 
     serve(300, Map.of(CANARY, new Counts(50, 100)));
     assertThat(message()).endsWith("as the other tasks report no error counters");

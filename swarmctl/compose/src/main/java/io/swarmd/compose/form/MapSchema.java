@@ -69,7 +69,7 @@ final class MapSchema extends Schema {
 
   private void put(SequencedMap<String, Value> fields, String name, Value field, Attribute at) {
     if (named && !KEY.matcher(name).matches()) {
-      at.error(field.place(), "is no name: use letters, digits, \".\", \"_\" and \"-\"");
+      at.error(field.place(), "is not a valid name: use letters, digits, \".\", \"_\" and \"-\"");
     }
     Value normal = value.normalize(field, at);
     if (normal != null) {
@@ -85,7 +85,7 @@ final class MapSchema extends Schema {
     int equals = withEquals ? text.indexOf('=') : -1;
     String name = equals < 0 ? text : text.substring(0, equals);
     if (withEquals && !name.equals(name.stripTrailing())) {
-      at.item(index).error(place, "has a blank in front of \"=\": write " + name.strip() + "="
+      at.item(index).error(place, "has a space before \"=\": write " + name.strip() + "="
           + text.substring(equals + 1).strip());
       return;
     }

@@ -78,7 +78,7 @@ final class MountSchema {
       return checked;
     }
     if (mount.get("source") == null) {
-      at.error(mount.place(), "lacks source: write the folder or file to bind, as source: ./data");
+      at.error(mount.place(), "lacks source: write the directory or file to bind, as source: ./data");
     }
     return mount.get("bind") instanceof Fields bind && bind.get("create_host_path") == null
         ? checked.with("bind", bind.with("create_host_path", new Scalar(true, bind.place()))) : checked;
@@ -95,7 +95,7 @@ final class MountSchema {
       return null;
     }
     if (parts.stream().anyMatch(MountSchema::isOnDrive)) {
-      at.warn(written.place(), "has a drive of Windows in \"" + text + "\": if a volume is meant, give it a longer name");
+      at.warn(written.place(), "has a Windows drive in \"" + text + "\": if a volume is meant, give it a longer name");
     }
     return mount(parts, written.place());
   }

@@ -145,7 +145,7 @@ final class Consistency {
     path.add(name);
     if (before >= 0) {
       root.child("services").child(name).child("depends_on").error(((Fields) services.get(name)).get("depends_on").place(),
-          "makes a dependency cycle: " + String.join(" -> ", path.subList(before, path.size())));
+          "forms a dependency cycle: " + String.join(" -> ", path.subList(before, path.size())));
     } else if (path.size() > LONGEST_CHAIN) {
       root.child("services").child(path.getFirst()).child("depends_on").error(services.get(path.getFirst()).place(),
           "begins a chain of more than " + LONGEST_CHAIN + " services");

@@ -45,7 +45,7 @@ final class Environment {
     Map<String, String> labels = Map.of();
     for (Value file : Defaults.items(service.get("label_file"))) {
       Path path = Path.of((String) Value.plain(file));
-      Problem missing = sources.missing(path, file.place(), "services." + name + ".label_file", "make it, or remove its name");
+      Problem missing = sources.missing(path, file.place(), "services." + name + ".label_file", "create it, or remove its name");
       labels = sources.variables(path, "", missing, _ -> null, labels);
     }
     changed = with(changed, "labels", service.get("labels") instanceof Fields given ? given : null, labels);
@@ -78,7 +78,7 @@ final class Environment {
           "has the format " + format + ": write raw, or leave it out"));
     }
     return sources.variables(path, format, sources.missing(path, file.place(), attribute,
-        "make it, or write {path: " + path.getFileName() + ", required: false}"), outer, earlier);
+        "create it, or write {path: " + path.getFileName() + ", required: false}"), outer, earlier);
   }
 
   private Fields fromCaller(Fields variables) {

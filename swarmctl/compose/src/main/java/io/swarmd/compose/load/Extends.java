@@ -72,7 +72,7 @@ final class Extends {
     List<Link> links = new ArrayList<>(chain);
     links.add(new Link(source.file, name));
     if (links.indexOf(links.getLast()) < links.size() - 1) {
-      throw new ComposeException(new Problem(place, attribute, "makes a circle: " + links.stream()
+      throw new ComposeException(new Problem(place, attribute, "forms a cycle: " + links.stream()
           .map(link -> link.service + " in " + sources.name(link.file)).collect(Collectors.joining(" extends "))));
     }
     if (links.size() > LONGEST_CHAIN) {

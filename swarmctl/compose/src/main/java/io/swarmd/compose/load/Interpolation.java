@@ -52,7 +52,7 @@ final class Interpolation {
       at.report().count(place, Math.max(text.length(), filled.length()));
       return filled;
     } catch (Template.Failure failure) {
-      at.error(place, "cannot be filled: " + failure.getMessage());
+      at.error(place, "cannot be interpolated: " + failure.getMessage());
       return text;
     }
   }

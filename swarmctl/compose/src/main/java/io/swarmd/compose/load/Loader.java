@@ -91,7 +91,7 @@ final class Loader {
     if (again != null) {
       List<Path> circle = new ArrayList<>(including.subList(including.indexOf(again), including.size()));
       circle.add(again);
-      throw new ComposeException(new Problem(place, "include", "makes a circle: "
+      throw new ComposeException(new Problem(place, "include", "forms a cycle: "
           + String.join(" includes ", circle.stream().map(sources::name).toList())));
     }
     Path directory = include.get("project_directory") instanceof Scalar(String path, Place _) ? Path.of(path)
@@ -103,7 +103,7 @@ final class Loader {
     }
     envFiles.remove(Path.of("/dev/null"));
     for (Path file : envFiles) {
-      Problem missing = sources.missing(file, place, "include", "make it, or remove its name");
+      Problem missing = sources.missing(file, place, "include", "create it, or remove its name");
       own = sources.variables(file, "", missing, variables::get, own);
     }
     return load(files, directory, variables.or(own), including, place);

@@ -44,7 +44,7 @@ record ProjectFiles(List<Path> files, Path directory, Variables variables) {
         : split(variables.get("COMPOSE_FILE"), separator == null || separator.isEmpty() ? ":" : separator));
     if (files.isEmpty()) {
       files = search(sources, start).orElseThrow(() -> new ComposeException(new Problem(new Place(caller.toString(), 0), "",
-          "there is no " + String.join(", ", NAMES) + " here or in a folder above: write one, or name yours with -c")));
+          "there is no " + String.join(", ", NAMES) + " here or in a parent directory: write one, or name yours with -c")));
     }
     Path directory = request.directory().isPresent() ? start : directory(files, caller);
     if (explicit.isEmpty() && !isOff && !directory.equals(start)) {
@@ -75,7 +75,7 @@ record ProjectFiles(List<Path> files, Path directory, Variables variables) {
   private static Variables with(Variables variables, List<Path> files, Sources sources) {
     Map<String, String> read = Map.of();
     for (Path file : files) {
-      Problem missing = new Problem(new Place(sources.name(file), 0), "", "there is no such file of variables: check its path");
+      Problem missing = new Problem(new Place(sources.name(file), 0), "", "there is no such env file: check its path");
       read = sources.variables(file, "", missing, variables::get, read);
     }
     return variables.or(read);

@@ -33,7 +33,7 @@ final class ProjectName {
   static String checked(String name, String from) {
     if (!name.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]*")) {
       throw new ComposeException(new Problem(new Place(from, 0), "",
-          "\"" + name + "\" is no name: use letters, digits, \"_\" and \"-\", and begin with a letter or a digit"));
+          "\"" + name + "\" is not a valid name: use letters, digits, \"_\" and \"-\", and begin with a letter or a digit"));
     }
     return name;
   }

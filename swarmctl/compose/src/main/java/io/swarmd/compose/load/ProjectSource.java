@@ -115,7 +115,7 @@ public record ProjectSource(String name, Path directory, List<Path> files, Field
     try {
       return Template.fill(text, variables::get, _ -> {});
     } catch (Template.Failure failure) {
-      throw new ComposeException(new Problem(place, "name", "cannot be filled: " + failure.getMessage()));
+      throw new ComposeException(new Problem(place, "name", "cannot be interpolated: " + failure.getMessage()));
     }
   }
 }

@@ -54,7 +54,7 @@ public final class Report {
   public List<Problem> warnings() {
     List<Problem> all = new ArrayList<>(warnings);
     unset.values().forEach(of -> all.add(
-        new Problem(of.place, "", "an empty text stands for each variable that is not set: " + String.join(", ", of.names))));
+        new Problem(of.place, "", "unset variables default to an empty string: " + String.join(", ", of.names))));
     return List.copyOf(all);
   }
 

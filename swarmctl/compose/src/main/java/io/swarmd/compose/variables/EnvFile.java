@@ -65,7 +65,7 @@ public final class EnvFile {
         int equals = trimmed.indexOf('=');
         String name = equals < 0 ? trimmed : trimmed.substring(0, equals);
         if (name.isBlank() || !name.equals(name.strip()) || name.indexOf(' ') >= 0) {
-          throw reader.failed("'" + name + "' is no name of a variable: write NAME=value");
+          throw reader.failed("'" + name + "' is not a valid variable name: write NAME=value");
         }
         reader.put(name, equals < 0 ? outer.apply(name) : trimmed.substring(equals + 1));
       }
@@ -139,7 +139,7 @@ public final class EnvFile {
     }
     String name = text.substring(start, at).strip();
     if (name.chars().anyMatch(c -> isBlank((char) c))) {
-      throw failed("the name '" + name + "' has a blank in it: write NAME=value, with one variable a line");
+      throw failed("the name '" + name + "' contains a space: write NAME=value, with one variable per line");
     }
     if (at == end) {
       put(name, outer.apply(name));

@@ -113,8 +113,8 @@ public final class Template {
     boolean orEmpty = inner.startsWith(":", end);
     int sign = orEmpty ? end + 1 : end;
     if (end == 0 || sign >= inner.length() || "-+?".indexOf(inner.charAt(sign)) < 0) {
-      throw new Failure("${" + inner + "} in \"" + text + "\" is no variable: write ${NAME} or ${NAME:-default}, "
-          + "and $$ for a dollar sign");
+      throw new Failure("${" + inner + "} in \"" + text
+          + "\" is not a valid variable: write ${NAME} or ${NAME:-default}, and $$ for a dollar sign");
     }
     String rest = inner.substring(sign + 1);
     String value = variables.apply(name);

@@ -35,7 +35,7 @@ final class YamlParser {
   static final Tag PLAIN = new Tag("plain");
   /** A non-breaking space where YAML needs a blank. Elsewhere it is a part of a text. */
   static final Pattern PASTED_BLANK = Pattern.compile("^[\\s-]*\u00A0|:\u00A0|\u00A0$");
-  static final String PASTED = "has a non-breaking space, as pasted from a web page: type a blank instead";
+  static final String PASTED = "has a non-breaking space, as pasted from a web page: type a normal space instead";
 
   static final int DEEPEST = 100;
   static final String TOO_DEEP = "lists and maps are nested more than " + DEEPEST + " deep here";
@@ -192,7 +192,7 @@ final class YamlParser {
       return "this line is Markdown, as pasted from a web page: remove it";
     }
     if (problem.contains(TAB) || INDENTED_BY_TAB.matcher(line).find()) {
-      return "this line is indented with a tab: use blanks";
+      return "this line is indented with a tab: use spaces";
     }
     if (problem.startsWith("mapping values are not allowed")) {
       return "this line is indented wrongly, or has a text with \": \" in it that needs quotes";
@@ -201,7 +201,7 @@ final class YamlParser {
     for (int kind = 0; kind < IN_ANCHORS.length(); kind++) {
       problem = problem.replace((char) (PRIVATE_USE + kind), IN_ANCHORS.charAt(kind));
     }
-    return "this is no YAML: " + context + problem;
+    return "invalid YAML: " + context + problem;
   }
 
   private static final class NothingResolved implements Schema, ScalarResolver {

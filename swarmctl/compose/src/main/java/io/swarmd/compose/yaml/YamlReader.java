@@ -118,14 +118,14 @@ public final class YamlReader {
       }
       if (name.equals(MERGE) && ((ScalarNode) entry.getKeyNode()).isPlain()) {
         if (!merged.isEmpty()) {
-          at.error(key, "<< stands here twice: write one list, as <<: [*a, *b]");
+          at.error(key, "<< appears twice: write one list, as <<: [*a, *b]");
         }
         merged = entry.getValueNode() instanceof SequenceNode several ? several.getValue() : List.of(entry.getValueNode());
         continue;
       }
       Value earlier = fields.get(name);
       if (earlier != null) {
-        at.child(name).error(key, "stands also in line " + earlier.place().line() + ": remove one of them");
+        at.child(name).error(key, "is also defined in line " + earlier.place().line() + ": remove one of them");
       }
       fields.put(name, value(entry.getValueNode(), key, at.child(name)));
     }
@@ -159,7 +159,7 @@ public final class YamlReader {
       return text;
     }
     at.error(place, name instanceof Node ? "has a name that is a list or a map"
-        : "has the name " + name + ", which is no text: write it in quotes");
+        : "has the name " + name + ", which is not a string: write it in quotes");
     return null;
   }
 }

@@ -50,7 +50,7 @@ class TextFileTest {
     "services:\n  a:\n    image: x\u00A0"})
   void blanksThatWerePasted(String compose) {
     assertThat(UserFiles.with(compose).error())
-        .contains("compose.yaml:3: ").contains("non-breaking space, as pasted from a web page: type a blank instead");
+        .contains("compose.yaml:3: ").contains("non-breaking space, as pasted from a web page: type a normal space instead");
   }
 
   @Test

@@ -84,7 +84,7 @@ class EnvFileTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '~', value = {
-      "A B=c  | x.env:3: the name 'A B' has a blank in it: write NAME=value, with one variable a line",
+      "A B=c  | x.env:3: the name 'A B' contains a space: write NAME=value, with one variable per line",
       "A%=c   | x.env:3: '%' cannot be in the name of a variable: write NAME=value",
       "=c     | x.env:3: there is no name in front of '=': write NAME=value",
       "A=\"b  | x.env:3: the quote \" is not closed",
@@ -105,6 +105,6 @@ class EnvFileTest {
   @ValueSource(strings = {"A B=c", "=c", "A =c"})
   void rawFilesHaveOneNameALine(String line) {
     assertThatThrownBy(() -> EnvFile.readRaw("X=1\n" + line, "x.env", _ -> null, Map.of()))
-        .hasMessage("x.env:2: '" + line.substring(0, line.indexOf('=')) + "' is no name of a variable: write NAME=value");
+        .hasMessage("x.env:2: '" + line.substring(0, line.indexOf('=')) + "' is not a valid variable name: write NAME=value");
   }
 }

@@ -70,7 +70,8 @@ class TemplateTest {
   @ValueSource(strings = {"${}", "${ SET}", "${SET }", "${1}", "${SET:x}", "${SET:}", "${SET:=x}", "${SET=x}", "${-x}", "${é}"})
   void whatIsNoVariableIsNamed(String text) {
     assertThatThrownBy(() -> fill("a " + text)).isInstanceOf(Template.Failure.class)
-        .hasMessage(text + " in \"a " + text + "\" is no variable: write ${NAME} or ${NAME:-default}, and $$ for a dollar sign");
+        .hasMessage(text + " in \"a " + text
+            + "\" is not a valid variable: write ${NAME} or ${NAME:-default}, and $$ for a dollar sign");
   }
 
   @Test

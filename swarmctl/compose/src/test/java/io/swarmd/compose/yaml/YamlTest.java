@@ -72,14 +72,14 @@ class YamlTest {
 
   @Test
   void whatIsNoYaml() {
-    assertThat(error("services:\n\ta: x")).isEqualTo("compose.yaml:2: this line is indented with a tab: use blanks");
-    assertThat(error("services:\n  a:\n    image: x\n   ports: []")).startsWith("compose.yaml:4: this is no YAML: ");
+    assertThat(error("services:\n\ta: x")).isEqualTo("compose.yaml:2: this line is indented with a tab: use spaces");
+    assertThat(error("services:\n  a:\n    image: x\n   ports: []")).startsWith("compose.yaml:4: invalid YAML: ");
     assertThat(error("services:\n  a:\n    command: echo a: b"))
         .isEqualTo("compose.yaml:3: this line is indented wrongly, or has a text with \": \" in it that needs quotes");
-    assertThat(error("services: {a: {image: 'x}}")).startsWith("compose.yaml:1: this is no YAML: while scanning a quoted scalar");
+    assertThat(error("services: {a: {image: 'x}}")).startsWith("compose.yaml:1: invalid YAML: while scanning a quoted scalar");
     assertThat(error("```yaml\nservices: {}\n```"))
         .isEqualTo("compose.yaml:1: this line is Markdown, as pasted from a web page: remove it");
-    assertThat(error("a: *b")).startsWith("compose.yaml:1: this is no YAML: found undefined alias b");
+    assertThat(error("a: *b")).startsWith("compose.yaml:1: invalid YAML: found undefined alias b");
   }
 
   @Test
@@ -87,7 +87,7 @@ class YamlTest {
     assertThat(error("services:\n  a: {<<: x, image: x}"))
         .isEqualTo("compose.yaml:2: services.a << takes aliases of maps, as <<: *defaults");
     assertThat(error("x-a: &a {}\nservices:\n  a:\n    <<: *a\n    <<: *a"))
-        .isEqualTo("compose.yaml:5: services.a << stands here twice: write one list, as <<: [*a, *b]");
+        .isEqualTo("compose.yaml:5: services.a << appears twice: write one list, as <<: [*a, *b]");
   }
 
   @Test

@@ -91,7 +91,7 @@ public final class NetworkCheckCommand {
       table.print(in.out());
     }
     if (shown.size() < check.getWaysCount()) {
-      in.out().println(check.getWaysCount() - shown.size() + " ways carry packets: --format json shows them all");
+      in.out().println(check.getWaysCount() - shown.size() + " paths carry packets: --format json shows them all");
     }
     section(in, "Likely causes", check.getFaultsList().stream().map(WayFault::getText).toList());
     section(in, "Not tested", untested(check).toList());

@@ -98,7 +98,7 @@ record PathDiagnosis(Map<String, NodeAddresses> nodes, boolean tunnelled, int da
   private String sizeAdvice() {
     int needed = mtu + (tunnelled ? TUNNEL_BYTES : VXLAN_BYTES);
     int smaller = needed > USUAL_MTU ? USUAL_MTU : needed - USUAL_LOSS;
-    return "let packets of " + needed + " bytes pass between the machines, or make the network again with \"--opt "
+    return "let packets of " + needed + " bytes pass between the machines, or recreate the network with \"--opt "
         + "com.docker.network.driver.mtu=" + smaller + "\", as an existing one keeps its size";
   }
 
@@ -146,8 +146,8 @@ record PathDiagnosis(Map<String, NodeAddresses> nodes, boolean tunnelled, int da
     List<NodeAddresses> relays = relays();
     return relays.isEmpty()
         ? new Cause(Kind.NAT, "they are behind different routers. Label a node that both reach with "
-            + KnownLabels.RELAY + "=true, or have "
-            + "one router forward a port, which the swarmd behind it is told with --tunnel-addr HOST:PORT")
+            + KnownLabels.RELAY
+            + "=true, or have one router forward a port, and start the swarmd behind it with --tunnel-addr HOST:PORT")
         : new Cause(Kind.PORT_CLOSED, "they are behind different routers, and others forward their packets. Open UDP port "
             + tunnelPorts(relays.stream()) + " in the firewalls of "
             + NameList.of(relays.stream().map(NodeAddresses::name).toList()));

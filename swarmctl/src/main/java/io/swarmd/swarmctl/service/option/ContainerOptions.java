@@ -13,42 +13,42 @@ import java.util.Map;
 /** Options for the process of a task and its user (control sheet, 18.2). Lists replace the previous values. */
 final class ContainerOptions {
 
-  private static final Items<String> GROUPS = Items.texts("group", "further groups of the user inside", OptionValue::whole,
+  private static final Items<String> GROUPS = Items.texts("group", "supplementary user groups", OptionValue::whole,
       spec -> container(spec).getGroupsList(), (spec, groups) -> change(spec).clearGroups().addAllGroups(groups));
   private static final Items<Map.Entry<String, String>> LABELS = Items.pairs("container-label",
       "labels of the containers (key=value)", spec -> container(spec).getLabelsMap(),
       (spec, labels) -> change(spec).clearLabels().putAllLabels(labels));
   private static final Items<Map.Entry<String, String>> KERNEL_SETTINGS = Items.pairs("sysctl",
-      "kernel settings inside (key=value)", spec -> container(spec).getSysctlsMap(),
+      "sysctl options (key=value)", spec -> container(spec).getSysctlsMap(),
       (spec, settings) -> change(spec).clearSysctls().putAllSysctls(settings));
 
   static final Option TERMINAL =
-      Option.ofContainer(Flag.toggle("--tty", "-t", "give it a terminal"), (given, c) -> c.setTty(given.on()));
+      Option.ofContainer(Flag.toggle("--tty", "-t", "allocate a pseudo-TTY"), (given, c) -> c.setTty(given.on()));
   static final List<Option> SHARED = List.of(
       Option.ofContainer(Flag.text("--image", "the image to run"), (given, c) -> c.setImage(given.text())),
-      Option.ofContainer(Flag.text("--hostname", "the host name inside"), (given, c) -> c.setHostname(given.text())),
-      Option.ofContainer(Flag.list("--command", "the command, in place of the image's entry point"),
+      Option.ofContainer(Flag.text("--hostname", "container host name"), (given, c) -> c.setHostname(given.text())),
+      Option.ofContainer(Flag.list("--command", "command that overrides the image's entrypoint"),
           (given, c) -> c.clearCommand().addAllCommand(given.in().list("--command"))),
-      Option.ofContainer(Flag.text("--entrypoint", "as --command, in one text that is split as a shell does"),
+      Option.ofContainer(Flag.text("--entrypoint", "like --command, as one string with shell quoting"),
           (given, c) -> c.clearCommand().addAllCommand(given.read(ShellWords::split))),
       Option.ofContainer(Flag.list("--args", "the arguments"),
           (given, c) -> c.clearArgs().addAllArgs(given.in().list("--args"))),
       TERMINAL,
       Option.ofContainer(Flag.toggle("--open-stdin", "keep its standard input open"),
           (given, c) -> c.setOpenStdin(given.on())),
-      Option.ofContainer(Flag.toggle("--init", "run an init process inside"),
+      Option.ofContainer(Flag.toggle("--init", "run an init process in each container"),
           (given, c) -> c.setInit(BoolValue.of(given.on()))),
-      Option.ofContainer(Flag.text("--user", "the user inside (name or id, with :group)").shorthand("-u"),
+      Option.ofContainer(Flag.text("--user", "user name or UID, optionally with :group").shorthand("-u"),
           (given, c) -> c.setUser(given.text())),
-      Option.ofContainer(Flag.text("--workdir", "the working directory inside").shorthand("-w"),
+      Option.ofContainer(Flag.text("--workdir", "working directory in the container").shorthand("-w"),
           (given, c) -> c.setDir(given.text())),
-      Option.ofContainer(Flag.toggle("--read-only", "mount the image's files read-only"),
+      Option.ofContainer(Flag.toggle("--read-only", "mount the root file system read-only"),
           (given, c) -> c.setReadOnly(given.on())),
-      Option.ofContainer(Flag.text("--stop-signal", "the signal that ends it"),
+      Option.ofContainer(Flag.text("--stop-signal", "signal to stop the container"),
           (given, c) -> c.setStopSignal(given.text())),
-      Option.ofContainer(Flag.span("--stop-grace-period", "10s", "how long it may take to end before it is killed"),
+      Option.ofContainer(Flag.span("--stop-grace-period", "10s", "time to wait before killing the container"),
           (given, c) -> c.setStopGracePeriod(given.span())),
-      Option.ofContainer(Flag.text("--isolation", "default", "how containers are kept apart: default, process, hyperv")
+      Option.ofContainer(Flag.text("--isolation", "default", "container isolation mode: default, process, hyperv")
               .oneOf("default", "process", "hyperv"),
           (given, c) -> c.setIsolation(given.read(ContainerOptions::isolation))));
   static final List<Option> CREATE = List.of(GROUPS.create(), LABELS.create(), KERNEL_SETTINGS.create());

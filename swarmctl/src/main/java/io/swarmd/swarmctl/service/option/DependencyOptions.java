@@ -28,16 +28,16 @@ final class DependencyOptions {
       "a managed service account of Windows (config://NAME, file://NAME or registry://KEY)"),
       DependencyOptions::credentials));
   static final List<Option> CREATE = List.of(
-      Option.ofContainer(Flag.text("--secret", "secrets to give to its tasks" + FORM), DependencyOptions::addSecrets),
-      Option.ofContainer(Flag.text("--config", "configs to give to its tasks" + FORM), DependencyOptions::addConfigs));
+      Option.ofContainer(Flag.text("--secret", "secrets to expose to the service" + FORM), DependencyOptions::addSecrets),
+      Option.ofContainer(Flag.text("--config", "configs to expose to the service" + FORM), DependencyOptions::addConfigs));
   static final List<Option> UPDATE = List.of(
-      Option.ofContainer(Flag.list("--rm-secret", "secrets to take away, by name"),
+      Option.ofContainer(Flag.list("--rm-secret", "secrets to remove, by name"),
           (given, container) -> removeSecrets(given.list(), container)),
       Option.ofContainer(Flag.text("--secret-rm", "as --rm-secret"),
           (given, container) -> removeSecrets(given.whole(), container)),
       Option.ofContainer(Flag.text("--add-secret", "secrets to add" + FORM), DependencyOptions::addSecrets),
       Option.ofContainer(Flag.text("--secret-add", "as --add-secret"), DependencyOptions::addSecrets),
-      Option.ofContainer(Flag.list("--rm-config", "configs to take away, by name"),
+      Option.ofContainer(Flag.list("--rm-config", "configs to remove, by name"),
           (given, container) -> removeConfigs(given.list(), container)),
       Option.ofContainer(Flag.text("--config-rm", "as --rm-config"),
           (given, container) -> removeConfigs(given.whole(), container)),

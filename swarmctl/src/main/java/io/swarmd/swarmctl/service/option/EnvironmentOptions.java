@@ -21,11 +21,11 @@ final class EnvironmentOptions {
       spec -> spec.getTask().getContainer().getEnvList(), EnvironmentOptions::replace);
 
   static final Option ENV = new Option(
-      Flag.list("--env", "environment variables (KEY=value), in place of all it has"),
+      Flag.list("--env", "environment variables (KEY=value); replaces all"),
       (given, spec) -> replace(spec, given.dockers() ? resolved(given) : given.list()));
   /** Applied after the flags for single variables, which take precedence. */
   static final List<Option> CREATE = List.of(new Option(
-      Flag.text("--env-file", "files with environment variables, one a line"), EnvironmentOptions::complete));
+      Flag.text("--env-file", "files with environment variables, one per line"), EnvironmentOptions::complete));
   static final List<Option> UPDATE = VARIABLES.update();
 
   private EnvironmentOptions() {}

@@ -44,12 +44,12 @@ record Items<T>(String name, String what, Function<T, ?> key, Function<OptionVal
   }
 
   Option addition() {
-    return new Option(Flag.text("--" + name + "-add", what + " to add or to change"), this::add);
+    return new Option(Flag.text("--" + name + "-add", what + " to add or update"), this::add);
   }
 
   /** @param typed converts a flag's value to the key of the item to remove */
   Option removal(Function<String, ?> typed) {
-    return new Option(Flag.text("--" + name + "-rm", what + " to take away"), (given, spec) -> {
+    return new Option(Flag.text("--" + name + "-rm", what + " to remove"), (given, spec) -> {
       List<?> gone = given.readAll(typed);
       put(spec, get.apply(spec).stream().filter(item -> !gone.contains(key.apply(item))).toList());
     });

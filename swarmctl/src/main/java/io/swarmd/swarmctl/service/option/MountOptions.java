@@ -28,7 +28,7 @@ final class MountOptions {
           text -> pair("npipe", Mount.Type.NPIPE, text)),
       added(Flag.list("--volume", "paths at which to mount a new volume"), MountOptions::volume),
       added(Flag.list("--tmpfs",
-          "paths at which to mount memory (/path[:size=1m,mode=700,ro]), quoted when it has commas"),
+          "tmpfs mounts (/path[:size=1m,mode=700,ro]); quote values with commas"),
           MountOptions::memory));
   static final List<Option> CREATE = List.of(MOUNTS.create());
   static final List<Option> UPDATE = List.of(MOUNTS.removal(target -> target), MOUNTS.addition());

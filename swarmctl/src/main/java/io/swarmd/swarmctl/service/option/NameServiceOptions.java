@@ -12,22 +12,22 @@ import java.util.function.Function;
 /** Options for DNS and the hosts file of a task. */
 final class NameServiceOptions {
 
-  private static final Items<String> SERVERS = Items.texts("dns", "addresses of name servers",
+  private static final Items<String> SERVERS = Items.texts("dns", "DNS servers",
       given -> given.readAll(NameServiceOptions::address), spec -> dns(spec).getNameserversList(),
       (spec, servers) -> change(spec).clearNameservers().addAllNameservers(servers));
-  private static final Items<String> OPTIONS = Items.texts("dns-option", "options of the resolver (ndots:1)",
+  private static final Items<String> OPTIONS = Items.texts("dns-option", "DNS options (ndots:1)",
       OptionValue::whole, spec -> dns(spec).getOptionsList(),
       (spec, options) -> change(spec).clearOptions().addAllOptions(options));
-  private static final Items<String> DOMAINS = Items.texts("dns-search", "domains in which names are looked for",
+  private static final Items<String> DOMAINS = Items.texts("dns-search", "DNS search domains",
       given -> given.readAll(NameServiceOptions::domain), spec -> dns(spec).getSearchList(),
       (spec, domains) -> change(spec).clearSearch().addAllSearch(domains));
-  private static final Items<String> HOSTS = Items.texts("host", "lines of the hosts file (HOST:ADDRESS)",
+  private static final Items<String> HOSTS = Items.texts("host", "hosts file entries (HOST:ADDRESS)",
       given -> given.readAll(NameServiceOptions::line), spec -> spec.getTask().getContainer().getHostsList(),
       NameServiceOptions::hosts);
 
   static final List<Option> CREATE = List.of(SERVERS.create(), OPTIONS.create(), DOMAINS.create(), HOSTS.create());
   static final List<Option> UPDATE = Option.all(SERVERS.update(), OPTIONS.update(), DOMAINS.update(), List.of(
-      new Option(Flag.text("--host-rm", "hosts to leave out of the hosts file (HOST[:ADDRESS])"),
+      new Option(Flag.text("--host-rm", "hosts file entries to remove (HOST[:ADDRESS])"),
           NameServiceOptions::forget),
       HOSTS.addition()));
 

@@ -19,9 +19,9 @@ final class NetworkOptions {
 
   static final List<Option> SHARED = List.of(
       new Option(Flag.text("--network",
-          "a network its tasks join (NAME or name=NAME,alias=ALIAS,driver-opt=KEY=VALUE), in place of those they join"),
+          "network attachments (NAME or name=NAME,alias=ALIAS,driver-opt=KEY=VALUE); replaces all"),
           (given, spec) -> spec.getTaskBuilder().clearNetworks().addAllNetworks(attachments(given))),
-      new Option(Flag.text("--endpoint-mode", "vip", "by what a service's name is reached: vip or dnsrr")
+      new Option(Flag.text("--endpoint-mode", "vip", "endpoint mode: vip or dnsrr")
           .oneOf("vip", "dnsrr"),
           (given, spec) -> spec.getEndpointBuilder().setMode(given.read(NetworkOptions::mode))));
   static final List<Option> UPDATE = List.of(

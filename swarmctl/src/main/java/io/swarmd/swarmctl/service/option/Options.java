@@ -84,43 +84,47 @@ public final class Options {
         Flag.text("--mode", "replicated", "one of replicated, global, replicated-job, global-job")
             .oneOf("replicated", "global", "replicated-job", "global-job"), ModeOptions::mode));
     static final Option LABEL =
-        new Option(Flag.list("--label", "labels (key=value), in place of all it has"), ModeOptions::labels);
+        new Option(Flag.list("--label", "service labels (key=value); replaces all"), ModeOptions::labels);
     static final List<Option> SHARED = List.of(
         new Option(Flag.text("--name", "the service's name"),
             (given, spec) -> spec.getAnnotationsBuilder().setName(given.text())),
         new Option(
-            Flag.unsigned("--replicas", "1", "how many tasks a replicated service has, or a replicated job completes"),
+            Flag.unsigned("--replicas", "1", "number of tasks of a replicated service, or completions of a replicated job"),
             ModeOptions::replicas),
         new Option(
-            Flag.unsigned("--max-concurrent", "", "how many tasks of a replicated job run at once, all if not given"),
+            Flag.unsigned("--max-concurrent", "", "maximum concurrent tasks of a replicated job; all by default"),
             ModeOptions::maxConcurrent),
-        label(Flag.text("--schedule", "", "when it runs, as cron says it ('0 3 * * *', @daily); empty for no schedule"),
+        label(Flag.text("--schedule", "", "cron schedule ('0 3 * * *', @daily); empty for none"),
             Schedule.LABEL),
-        label(Flag.text("--time-zone", "UTC", "of the schedule (Europe/Berlin)"), Schedule.ZONE),
-        label(Flag.text("--canary", "", "how many tasks try a new version until it is promoted (1, 10%); empty for none"),
+        label(Flag.text("--time-zone", "UTC", "time zone of the schedule (Europe/Berlin)"), Schedule.ZONE),
+        label(Flag.text("--canary", "", "number of tasks that run a new version until it is promoted (1, 10%); empty for none"),
             RolloutPolicy.CANARY),
-        new Option(Flag.toggle("--blue-green", "start a new version beside the old one, and move all traffic at its promotion"),
+        new Option(Flag.toggle("--blue-green", "start a new version alongside the old one, and switch all traffic on promotion"),
             ModeOptions::blueGreen),
-        label(Flag.text("--canary-for", "", "promote a new version after this long without failure (10m); empty for by hand"),
+        label(Flag.text("--canary-for", "",
+            "promote a new version after this long without failure (10m); empty for manual promotion"),
             RolloutPolicy.FOR),
-        label(Flag.text("--canary-on-failure", "rollback", "when a version fails before its promotion: rollback, pause")
+        label(Flag.text("--canary-on-failure", "rollback", "action when a version fails before promotion: rollback, pause")
             .oneOf("rollback", "pause"), RolloutPolicy.ON_FAILURE),
-        label(Flag.text("--canary-errors", "", "counters that judge a new version ('9090/metrics errors_total requests_total')"),
+        label(Flag.text("--canary-errors", "",
+            "error and request counters for evaluating a new version ('9090/metrics errors_total requests_total')"),
             RolloutPolicy.ERRORS),
-        label(Flag.text("--keep-old", "10m", "how long the old tasks stay after a blue-green promotion"), RolloutPolicy.KEEP_OLD),
-        label(Flag.text("--scale-cpu", "", "scale by load: the percent of its CPU that a task should use; empty for no aim"),
+        label(Flag.text("--keep-old", "10m", "how long to keep the old tasks after a blue-green promotion"),
+            RolloutPolicy.KEEP_OLD),
+        label(Flag.text("--scale-cpu", "", "autoscaling target: percent of its CPU that a task should use; empty for none"),
             ScalingTarget.Kind.CPU.label()),
-        label(Flag.text("--scale-memory", "", "the same for its memory"), ScalingTarget.Kind.MEMORY.label()),
-        label(Flag.text("--scale-requests", "", "the same for the requests a second that a task gets by its routes"),
+        label(Flag.text("--scale-memory", "", "autoscaling target: percent of its memory that a task should use"),
+            ScalingTarget.Kind.MEMORY.label()),
+        label(Flag.text("--scale-requests", "", "autoscaling target: routed requests per second per task"),
             ScalingTarget.Kind.REQUESTS.label()),
-        label(Flag.text("--scale-min", "1", "the fewest tasks when it is scaled by load"), Scaling.MIN),
-        label(Flag.text("--scale-max", "", "the most tasks when it is scaled by load"), Scaling.MAX),
-        label(Flag.text("--sticky", "false", "whether slots return to the node that has their data: true, move or false")
+        label(Flag.text("--scale-min", "1", "minimum replicas for autoscaling"), Scaling.MIN),
+        label(Flag.text("--scale-max", "", "maximum replicas for autoscaling"), Scaling.MAX),
+        label(Flag.text("--sticky", "false", "pin replicas to the node that has their data: true, move or false")
             .oneOf("true", "move", "false"), Sticky.LABEL),
-        new Option(Flag.unsigned("--replicas-max-per-node", "0", "how many tasks one node may have, 0 for any number"),
+        new Option(Flag.unsigned("--replicas-max-per-node", "0", "maximum tasks per node, 0 for unlimited"),
             ModeOptions::replicasPerNode));
     static final List<Option> UPDATE = Option.all(LABELS.update(), List.of(
-        new Option(Flag.toggle("--no-scale", "stop scaling by load, and keep the present number of tasks"),
+        new Option(Flag.toggle("--no-scale", "disable autoscaling and keep the current replica count"),
             ModeOptions::noScale)));
 
     private ModeOptions() {}
@@ -200,13 +204,13 @@ public final class Options {
         OptionValue::whole, spec -> spec.getTask().getPlacement().getConstraintsList(),
         (spec, constraints) -> placement(spec).clearConstraints().addAllConstraints(constraints));
     private static final Items<PlacementPreference> PREFERENCES = new Items<>("placement-pref",
-        "what to spread tasks over (spread=node.labels.zone)", Function.identity(),
+        "placement preferences (spread=node.labels.zone)", Function.identity(),
         given -> given.readAll(PlacementOptions::preference),
         spec -> spec.getTask().getPlacement().getPreferencesList(),
         (spec, preferences) -> placement(spec).clearPreferences().addAllPreferences(preferences));
 
     static final List<Option> SHARED = List.of(new Option(
-        Flag.list("--constraint", "where tasks may run (node.labels.zone==a), in place of all constraints"),
+        Flag.list("--constraint", "placement constraints (node.labels.zone==a); replaces all"),
         (given, spec) -> placement(spec).clearConstraints().addAllConstraints(given.list())));
     static final List<Option> CREATE = List.of(PREFERENCES.create());
     static final List<Option> UPDATE = List.of(CONSTRAINTS.removal(Function.identity()), CONSTRAINTS.addition(),
@@ -242,11 +246,11 @@ public final class Options {
         (spec, limits) -> spec.getTaskBuilder().getContainerBuilder().clearUlimits().addAllUlimits(limits));
 
     static final List<Option> SHARED = List.of(
-        Option.ofContainer(Flag.list("--ulimit", "limits (name=soft[:hard]), in place of all it has"),
+        Option.ofContainer(Flag.list("--ulimit", "ulimits (name=soft[:hard]); replaces all"),
             (given, c) -> c.clearUlimits().addAllUlimits(given.list().stream().map(LimitOptions::limit).toList())),
-        Option.ofContainer(Flag.signed("--limit-pids", "0", "how many processes it may have, 0 for any number"),
+        Option.ofContainer(Flag.signed("--limit-pids", "0", "maximum number of processes, 0 for unlimited"),
             (given, c) -> c.setPidsLimit(given.number())),
-        Option.ofContainer(Flag.signed("--oom-score-adj", "0", "how readily the system ends it for lack of memory"),
+        Option.ofContainer(Flag.signed("--oom-score-adj", "0", "OOM score adjustment"),
             (given, c) -> c.setOomScoreAdj(given.number())));
     static final List<Option> UPDATE = ULIMITS.update();
 
@@ -286,7 +290,7 @@ public final class Options {
     static final List<Option> UPDATE = List.of(
         Option.ofContainer(Flag.list("--add-capability", "capabilities to add"),
             (given, container) -> given.list().forEach(capability -> move(capability, container, false))),
-        Option.ofContainer(Flag.list("--rm-capability", "capabilities to take away"),
+        Option.ofContainer(Flag.list("--rm-capability", "capabilities to remove"),
             (given, container) -> given.list().forEach(capability -> move(capability, container, true))));
 
     private CapabilityOptions() {}
@@ -332,17 +336,17 @@ public final class Options {
     private static final String NONE = "NONE";
 
     static final List<Option> SHARED = List.of(
-        check(Flag.text("--health-cmd", "the command that checks a task; empty for the image's"), HealthOptions::command),
-        check(Flag.span("--health-interval", "", "the time between two checks"),
+        check(Flag.text("--health-cmd", "health check command; empty for the image's"), HealthOptions::command),
+        check(Flag.span("--health-interval", "", "time between health checks"),
             (given, h) -> h.setInterval(given.span())),
-        check(Flag.span("--health-timeout", "", "how long a check may take"), (given, h) -> h.setTimeout(given.span())),
-        check(Flag.unsigned("--health-retries", "", "how many checks in a row must fail"),
+        check(Flag.span("--health-timeout", "", "timeout of a health check"), (given, h) -> h.setTimeout(given.span())),
+        check(Flag.unsigned("--health-retries", "", "consecutive failures needed to report unhealthy"),
             (given, h) -> h.setRetries(Math.toIntExact(Math.min(given.number(), Integer.MAX_VALUE)))),
-        check(Flag.span("--health-start-period", "", "the time at the start in which failures do not count"),
+        check(Flag.span("--health-start-period", "", "start period in which failed checks do not count"),
             (given, h) -> h.setStartPeriod(given.span())),
-        check(Flag.span("--health-start-interval", "", "the time between two checks in that period"),
+        check(Flag.span("--health-start-interval", "", "time between health checks during the start period"),
             (given, h) -> h.setStartInterval(given.span())),
-        new Option(Flag.toggle("--no-healthcheck", "check nothing, whatever the image says"), HealthOptions::none));
+        new Option(Flag.toggle("--no-healthcheck", "disable the health check, including the image's"), HealthOptions::none));
 
     private HealthOptions() {}
 
@@ -377,14 +381,14 @@ public final class Options {
   private static final class RestartOptions {
 
     static final List<Option> SHARED = List.of(
-        restart(Flag.text("--restart-condition", "any", "when to start again: any, on-failure (or failure), none")
+        restart(Flag.text("--restart-condition", "any", "restart condition: any, on-failure (or failure), none")
             .oneOf("any", "on-failure", "none"),
             (given, policy) -> policy.setCondition(condition(given.text()))),
-        restart(Flag.lateSpan("--restart-delay", Durations.format(RestartRule.DEFAULT_DELAY), "the pause before starting again"),
+        restart(Flag.lateSpan("--restart-delay", Durations.format(RestartRule.DEFAULT_DELAY), "delay between restart attempts"),
             (given, policy) -> policy.setDelay(given.span())),
-        restart(Flag.unsigned("--restart-max-attempts", "0", "how often to start again, 0 for always"),
+        restart(Flag.unsigned("--restart-max-attempts", "0", "maximum number of restarts, 0 for unlimited"),
             (given, policy) -> policy.setMaxAttempts(given.number())),
-        restart(Flag.lateSpan("--restart-window", "0s", "the time in which those are counted"),
+        restart(Flag.lateSpan("--restart-window", "0s", "window in which restart attempts are counted"),
             (given, policy) -> policy.setWindow(given.span())));
 
     private RestartOptions() {}
@@ -429,9 +433,9 @@ public final class Options {
     /** These options read the image, so they come after it. */
     static final List<Option> SHARED = List.of(
         Option.ofContainer(Flag.toggle("--with-registry-auth",
-            "give nodes docker's login for the image's registry: of DOCKER_AUTH_CONFIG, else of 'docker login'"),
+            "send registry credentials to nodes, from DOCKER_AUTH_CONFIG or else 'docker login'"),
             RegistryOptions::login),
-        Option.ofContainer(Flag.toggle("--no-resolve-image", "as docker's; the image is always left as it is named"),
+        Option.ofContainer(Flag.toggle("--no-resolve-image", "for compatibility with docker; the image is never resolved"),
             (given, container) -> { }));
 
     private RegistryOptions() {}

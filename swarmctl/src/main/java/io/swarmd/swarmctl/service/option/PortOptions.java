@@ -20,13 +20,13 @@ final class PortOptions {
       (spec, ports) -> spec.getEndpointBuilder().clearPorts().addAllPorts(ports));
 
   static final List<Option> SHARED = List.of(new Option(
-      Flag.list("--ports", "ports published on the node that runs the task "
-          + "(name:target[/protocol][:published[/protocol]]), in place of all ports"),
+      Flag.list("--ports",
+          "ports published on the node that runs the task (name:target[/protocol][:published[/protocol]]); replaces all ports"),
       (given, spec) -> spec.setEndpoint(EndpointSpec.newBuilder()
           .addAllPorts(given.list().stream().map(HostPort::parse).toList()))));
   static final List<Option> CREATE = List.of(PORTS.create().shorthand("-p"));
   static final List<Option> UPDATE = List.of(
-      new Option(Flag.text("--publish-rm", "ports to publish no more, by the task's port (TARGET[/PROTOCOL])"),
+      new Option(Flag.text("--publish-rm", "published ports to remove, by target port (TARGET[/PROTOCOL])"),
           PortOptions::withdraw),
       PORTS.addition());
 

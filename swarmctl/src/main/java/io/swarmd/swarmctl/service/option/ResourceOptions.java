@@ -17,30 +17,30 @@ import java.util.function.Function;
 final class ResourceOptions {
 
   private static final Items<GenericResource> GENERIC = new Items<>("generic-resource",
-      "other resources a node must have free (gpu=3)", resource -> resource.getDiscreteResourceSpec().getKind(),
+      "generic resource reservations (gpu=3)", resource -> resource.getDiscreteResourceSpec().getKind(),
       given -> given.readAll(ResourceOptions::counts).stream().flatMap(List::stream).toList(),
       spec -> spec.getTask().getResources().getReservations().getGenericList(),
       (spec, generic) -> spec.getTaskBuilder().getResourcesBuilder().getReservationsBuilder().clearGeneric()
           .addAllGeneric(generic));
 
   static final List<Option> SHARED = List.of(
-      reserved(Flag.text("--memory-reservation", "memory a node must have free (512m)"), ResourceOptions::memory),
+      reserved(Flag.text("--memory-reservation", "memory reservation (512m)"), ResourceOptions::memory),
       reserved(Flag.text("--reserve-memory", "as --memory-reservation"),
           (given, resources) -> resources.setMemoryBytes(given.read(ResourceOptions::bytes))),
-      limited(Flag.text("--memory-limit", "memory it may use (512m)"), ResourceOptions::memory),
+      limited(Flag.text("--memory-limit", "memory limit (512m)"), ResourceOptions::memory),
       limited(Flag.text("--limit-memory", "as --memory-limit"),
           (given, resources) -> resources.setMemoryBytes(given.read(ResourceOptions::bytes))),
-      reserved(Flag.text("--cpu-reservation", "processors a node must have free (0.5)"), ResourceOptions::processors),
+      reserved(Flag.text("--cpu-reservation", "CPU reservation (0.5)"), ResourceOptions::processors),
       reserved(Flag.text("--reserve-cpu", "as --cpu-reservation"),
           (given, resources) -> resources.setNanoCpus(given.read(Sizes::parseCpus))),
-      limited(Flag.text("--cpu-limit", "processors it may use (0.5)"), ResourceOptions::processors),
+      limited(Flag.text("--cpu-limit", "CPU limit (0.5)"), ResourceOptions::processors),
       limited(Flag.text("--limit-cpu", "as --cpu-limit"),
           (given, resources) -> resources.setNanoCpus(given.read(Sizes::parseCpus))),
-      reserved(Flag.text("--generic-resources", "other resources a node must have free (gpu=3,fpga=1)"),
+      reserved(Flag.text("--generic-resources", "generic resource reservations (gpu=3,fpga=1)"),
           (given, resources) -> resources.clearGeneric().addAllGeneric(plain(given, ResourceOptions::counts))),
-      required(Flag.text("--memory-swap", "swap it may use (1g), -1 for any amount"),
+      required(Flag.text("--memory-swap", "swap limit (1g), -1 for unlimited"),
           (given, resources) -> resources.setSwapBytes(Int64Value.of(given.read(ResourceOptions::swap)))),
-      required(Flag.signed("--memory-swappiness", "", "how readily its memory is swapped, 0 to 100"),
+      required(Flag.signed("--memory-swappiness", "", "memory swappiness, 0 to 100"),
           (given, resources) -> resources.setMemorySwappiness(Int64Value.of(given.number()))));
   static final List<Option> CREATE = List.of(GENERIC.create());
   static final List<Option> UPDATE = GENERIC.update();

@@ -37,19 +37,19 @@ final class UpdateOptions {
     String which = " (" + kind + ")";
     return List.of(
         dockers(Flag.span(name("monitor"), Durations.format(UpdateRule.DEFAULT_MONITOR),
-            "how long each task is watched for failure" + which),
+            "time to monitor each task for failure" + which),
             (given, c) -> c.setMonitor(given.span())),
-        dockers(Flag.text(name("max-failure-ratio"), "0", "which part of the tasks may fail, 0 to 1" + which),
+        dockers(Flag.text(name("max-failure-ratio"), "0", "failure ratio to tolerate, 0 to 1" + which),
             (given, c) -> c.setMaxFailureRatio(given.read(UpdateOptions::ratio))),
-        dockers(Flag.text(name("failure-action"), "pause", "what to do on failure: " + failureActions + which)
+        dockers(Flag.text(name("failure-action"), "pause", "action on failure: " + failureActions + which)
             .oneOf(failureActions.split(", ")),
             (given, c) -> c.setFailureAction(given.read(this::action))),
         originals(Flag.text(name("on-failure"), "pause", "as " + name("failure-action"))
             .oneOf(failureActions.split(", ")),
             (given, c) -> c.setFailureAction(onFailure(given))),
-        originals(Flag.unsigned(name("parallelism"), "0", "how many tasks at a time, 0 for all" + which),
+        originals(Flag.unsigned(name("parallelism"), "0", "maximum tasks replaced at once, 0 for all" + which),
             (given, c) -> c.setParallelism(given.number())),
-        originals(Flag.lateSpan(name("delay"), "0s", "the pause between tasks" + which),
+        originals(Flag.lateSpan(name("delay"), "0s", "delay between tasks" + which),
             (given, c) -> c.setDelay(given.span())),
         originals(Flag.text(name("order"), "stop-first", "stop-first or start-first" + which)
             .oneOf("stop-first", "start-first"),

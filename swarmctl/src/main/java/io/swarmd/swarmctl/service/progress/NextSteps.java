@@ -12,7 +12,7 @@ public final class NextSteps {
     String name = service.getSpec().getAnnotations().getName();
     if (service.getRollout().hasTrial()) {
       return List.of("To promote the new version:  swarmctl service promote " + name,
-          "To take it back:             swarmctl service rollback " + name);
+          "To roll it back:             swarmctl service rollback " + name);
     }
     return service.getRollout().hasKept()
         ? List.of("To give the traffic back to the kept tasks:  swarmctl service rollback " + name) : List.of();

@@ -49,11 +49,11 @@ public final class Progress {
   private static final Flag WAIT =
       Flag.toggle("--wait", "wait until all tasks run, showing progress; fail once they never will");
   private static final Flag DETACH =
-      Flag.toggle("--detach", "-d", "return at once, as without --wait; --detach=false waits");
+      Flag.toggle("--detach", "-d", "exit immediately (the default without --wait); --detach=false waits");
   static final Flag TIMEOUT =
-      Flag.span("--timeout", "", "wait, but give up after this long, not succeeding");
+      Flag.span("--timeout", "", "wait, and fail after this duration");
   public static final List<Flag> FLAGS = List.of(WAIT, DETACH, TIMEOUT);
-  public static final Flag QUIET = Flag.toggle("--quiet", "-q", "when waiting: show no progress");
+  public static final Flag QUIET = Flag.toggle("--quiet", "-q", "suppress progress output");
 
   static final Duration LOOK_AGAIN = Duration.ofMillis(250);
   /** How long tasks must run before the service counts as converged, unless its update configuration sets a time. */
@@ -81,7 +81,7 @@ public final class Progress {
   private Optional<Long> pausedSince = Optional.empty();
   private boolean verifying;
   private long reached;
-  private String lastLine = "no answer of a manager yet";
+  private String lastLine = "no response from a manager yet";
 
   /** @param listsTasks whether the display gets a line for each task */
   Progress(Invocation in, Service asked, Display display, boolean listsTasks) {

@@ -185,6 +185,6 @@ public final class SwarmBackups extends Reconciler<String> {
         .filter(member -> place.getNodeId().isEmpty() ? member.raftId() == managers.ownRaftId()
             : member.nodeId().equals(place.getNodeId()))
         .findFirst().map(member -> keepers.keep(member, place.getNodeId().isEmpty() ? place.getName() : ""))
-        .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException("it is no manager any more")));
+        .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException("it is no longer a manager")));
   }
 }

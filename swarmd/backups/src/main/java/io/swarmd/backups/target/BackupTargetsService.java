@@ -117,7 +117,7 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
       checkOwn(asked.getName());
       Optional<User> user = CallingUser.current();
       if (TargetSecrets.folder(asked).isPresent() && !policy.rightsOf(user, store.view()).admin()) {
-        throw Refusal.denied(user.orElseThrow(), "make a folder of a node a backup target: that is for admins");
+        throw Refusal.denied(user.orElseThrow(), "use a directory of a node as a backup target: that is for admins");
       }
       return _ -> {
         BackupTarget target = withNode(asked, store.view());

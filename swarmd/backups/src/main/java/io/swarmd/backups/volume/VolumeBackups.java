@@ -183,7 +183,7 @@ public final class VolumeBackups extends Reconciler<String> {
       return fail(state, node.map(lost -> "node " + NodeName.of(lost) + " is down").orElse("no node of the swarm has it"), now);
     }
     if (usesTarget(run) && run.getStep() != Step.TIDY && !home.equals(node)) {
-      return fail(state, "the volume has got another home", now);
+      return fail(state, "the volume's home has changed", now);
     }
     if (run.getStep() == Step.WAIT) {
       return waitForTurn(state, node.get(), view, now);
@@ -281,7 +281,7 @@ public final class VolumeBackups extends Reconciler<String> {
       return Optional.of(data);
     }
     if (removing.remove(data).result().orElseThrow().fold(removed -> removed, _ -> false)) {
-      log.info("volume {} on node {}, which a restore has left, is removed", data.getVolume(), NodeName.of(node));
+      log.info("removed volume {} on node {}, left over from a restore", data.getVolume(), NodeName.of(node));
       return Optional.empty();
     }
     return Optional.of(data.toBuilder().setUntil(WireTime.timestamp(now.plus(HOUR))).build());

@@ -99,7 +99,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
     StoredObjects objects = new StoredObjects(view);
     List<String> broken = view.all(Table.SERVICE).stream().map(Service::getSpec)
         .flatMap(spec -> policy.ownerOf(spec.getAnnotations()).flatMap(team -> MemberRules.refusal(policy, team, spec, objects))
-            .map(why -> "service " + spec.getAnnotations().getName() + " runs on, but its next change by a member is rejected: "
+            .map(why -> "service " + spec.getAnnotations().getName()
+                + " keeps running, but its next change by a member is rejected: "
                 + why).stream())
         .sorted().toList();
     broken.stream().limit(MOST_NAMED).forEach(warnings::add);

@@ -263,7 +263,7 @@ public final class Calls {
       long oldest = environment.monotonicNanos() - LONGEST.toNanos();
       calls.stream().filter(call -> call.sinceNanos < oldest).forEach(call -> call.answer.completeExceptionally(
           Refusal.of(Status.DEADLINE_EXCEEDED, "not answered within " + LONGEST.toSeconds()
-              + " s; what was asked may still be done, look before asking again")));
+              + " s; the request may still complete, check before retrying")));
       scheduleCheck();
     }
   }

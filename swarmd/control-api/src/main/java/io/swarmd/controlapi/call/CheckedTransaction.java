@@ -202,8 +202,8 @@ final class CheckedTransaction implements Transaction {
     Optional<String> why = SpecChange.mayReturnByItself(service)
         ? refusal(visible.teamOf(service).orElseThrow(), SpecChange.back(service)) : Optional.empty();
     if (why.isPresent() && SlotVersions.differ(service)) {
-      throw Refusal.of(Status.PERMISSION_DENIED, why.get() + "; the version before does, and would run on beside this one: "
-          + "update once without canaries or blue-green");
+      throw Refusal.of(Status.PERMISSION_DENIED, why.get() + "; the previous version does, and would keep running alongside "
+          + "this one: update once without canaries or blue-green");
     }
     return why.isEmpty() ? service : service.toBuilder().clearPreviousSpec().clearPreviousSpecVersion().build();
   }

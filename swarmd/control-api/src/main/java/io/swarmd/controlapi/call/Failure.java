@@ -32,7 +32,7 @@ public final class Failure {
   }
 
   private static Status unexpected(Throwable failure) {
-    log.error("a call failed for a reason of our own", failure);
+    log.error("a call failed with an internal error", failure);
     return Status.UNKNOWN.withDescription("unexpected failure of the manager: its log has the reason");
   }
 }

@@ -205,7 +205,7 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
       String name = request.getName();
       checkOwn(List.of(name));
       if (VolumeNames.isFolder(name)) {
-        throw Refusal.invalidArgument("name: folders are not deleted; \"swarmctl volume forget\" removes the home");
+        throw Refusal.invalidArgument("name: directories are not deleted; \"swarmctl volume forget\" removes the home");
       }
       return _ -> {
         StoreView view = store.view();

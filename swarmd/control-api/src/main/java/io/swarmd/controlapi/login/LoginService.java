@@ -137,7 +137,7 @@ public final class LoginService extends LoginGrpc.LoginImplBase {
   public void checkUserCertificate(CheckUserCertificateRequest request, StreamObserver<User> observer) {
     calls.read(observer, () -> view -> {
       if (settings(view).isEmpty()) {
-        throw Refusal.of(Status.UNAUTHENTICATED, "your login no longer counts: this swarm has no login provider now");
+        throw Refusal.of(Status.UNAUTHENTICATED, "your login is no longer valid: this swarm has no login provider now");
       }
       try {
         return UserAuthority.check(authority(view), request.getCertificate().toByteArray(), environment.now());

@@ -131,8 +131,8 @@ public final class Nodes {
       }
       String name = ObjectNames.of(node);
       throw Refusal.failedPrecondition(node.hasDescription()
-          ? "node " + name + " cannot be a manager: it runs something else than swarmd, for example a Docker Engine; it "
-              + "may stay a worker, or join anew with swarmd and the manager token"
+          ? "node " + name + " cannot be a manager: it runs something other than swarmd, for example a Docker Engine; it may "
+              + "stay a worker, or rejoin with swarmd and the manager token"
           : "node " + name + " has not connected yet, so it is not known whether it can be a manager: promote it "
               + "once it is READY");
     }

@@ -86,8 +86,8 @@ public final class RouteUse {
   private static void checkKeepsOffDoors(StoreView all, ServiceSpec before, ServiceSpec spec) {
     for (int port : UnreadableRecordException.skipping(() -> Door.ports(RouteTable.settings(all))).orElse(List.of())) {
       if (publishes(spec, port) && !publishes(before, port) && !RouteTable.of(all).served().isEmpty()) {
-        throw Refusal.invalidArgument("port '" + port + "' " + ReasonCode.PORT_IN_USE + " by the doors of routes: "
-            + "give the service the label " + Route.LABEL + " in place of the port");
+        throw Refusal.invalidArgument("port '" + port + "' " + ReasonCode.PORT_IN_USE
+            + " by the proxy for routes: give the service the label " + Route.LABEL + " in place of the port");
       }
     }
   }

@@ -96,8 +96,8 @@ public final class ClusterVolumes {
     CapacityRange size = spec.getCapacityRange();
     refuseIf(size.getRequiredBytes() < 0 || size.getLimitBytes() < 0, "the size of a volume cannot be negative");
     refuseIf(size.getLimitBytes() != 0 && size.getLimitBytes() < size.getRequiredBytes(), "limit bytes ("
-        + size.getLimitBytes() + "), the most that the volume may have, are less than required bytes (" + size.getRequiredBytes()
-        + "), the least");
+        + size.getLimitBytes() + "), the maximum size, are less than required bytes (" + size.getRequiredBytes()
+        + "), the minimum");
     KnownValues.check(spec);
   }
 
@@ -178,7 +178,7 @@ public final class ClusterVolumes {
       if (request.getForce()) {
         tx.delete(Table.VOLUME, volume.getId());
         if (volume.hasVolumeInfo()) {
-          log.warn("volume {} is removed by force: the storage stays, delete {} with the means of the driver {}",
+          log.warn("volume {} is removed by force: the storage stays, delete {} with the tools of the driver {}",
               Table.VOLUME.objectName(volume), volume.getVolumeInfo().getVolumeId(), volume.getSpec().getDriver().getName());
         }
       } else if (volume.getPublishStatusCount() > 0) {

@@ -51,7 +51,7 @@ final class Callers {
     Optional<Policy> policy = isOwner && token.isEmpty() ? Optional.empty() : policies.current();
     if (policy.isPresent() && token.isPresent()) {
       if (peer.isEmpty() && !request.getConnectionMetaData().isSecure()) {
-        throw new Failure(401, "a token counts only over TLS or on a unix socket");
+        throw new Failure(401, "a token is accepted only over TLS or on a unix socket");
       }
       Optional<String> name = nameOf(token.get(), policy.get());
       if (name.isPresent()) {

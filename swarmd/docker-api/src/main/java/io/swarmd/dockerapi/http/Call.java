@@ -68,7 +68,7 @@ public record Call(String target, ApiVersion version, Map<String, String> variab
       return Optional.empty();
     }
     if (!SECONDS.matcher(text(name)).matches()) {
-      throw Failure.invalid("invalid value for \"" + name + "\": " + text(name) + " is no number of seconds");
+      throw Failure.invalid("invalid value for \"" + name + "\": " + text(name) + " is not a number of seconds");
     }
     return Optional.of(ofSeconds(text(name)));
   }

@@ -33,8 +33,8 @@ public final class CrossOriginGuard extends Handler.Abstract {
     if (!ask(request.getHeaders())) {
       return false;
     }
-    new Answer(response, Target.of(request).version()).fail(new Failure(403, "a browser asks this for a page of another site: "
-        + "only programs may, which send neither Origin nor Sec-Fetch-Site"));
+    new Answer(response, Target.of(request).version()).fail(new Failure(403, "a browser sent this request for a page of another "
+        + "site: only programs that send neither Origin nor Sec-Fetch-Site are allowed"));
     callback.succeeded();
     return true;
   }

@@ -219,7 +219,7 @@ public final class FrontHandler extends Handler.Abstract {
         }
       } catch (IOException broken) {
         throw broken.getCause() instanceof TimeoutException ? new Failure(408, TOO_LONG)
-            : Failure.invalid("the body of the request is broken off or malformed");
+            : Failure.invalid("the body of the request is truncated or malformed");
       }
       return all.toByteArray();
     }

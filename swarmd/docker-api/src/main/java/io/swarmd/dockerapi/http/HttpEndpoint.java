@@ -361,7 +361,7 @@ public final class HttpEndpoint implements AutoCloseable {
       super.limit();
       if (System.nanoTime() - lastLogged >= SILENCE_NANOS) {
         lastLogged = System.nanoTime();
-        log.warn("{} has {} connections, the most it takes: more clients wait", name, most);
+        log.warn("{} has reached its limit of {} connections: more clients wait", name, most);
       }
     }
   }

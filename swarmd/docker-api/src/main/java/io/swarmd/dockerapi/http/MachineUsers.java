@@ -66,7 +66,7 @@ public final class MachineUsers {
         limit.cancel(false);
       }
     } catch (IOException missing) {
-      log.warn("only the primary group of user {} counts, as the program id does not run: {}", user, missing.getMessage());
+      log.warn("using only the primary group of user {}: cannot run the id command: {}", user, missing.getMessage());
       return List.of();
     }
   }

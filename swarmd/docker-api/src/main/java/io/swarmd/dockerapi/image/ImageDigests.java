@@ -57,10 +57,10 @@ public final class ImageDigests {
   /** For members of teams: only the registry is asked, and only with the client's own login. */
   public static void ofRegistries(Routes routes, LocalEngine engine) {
     routes.post("/auth", call -> engine.logIn(call.body())
-        .orElseThrow(() -> new Failure(503, "this manager has no Docker Engine that could ask the registry")));
+        .orElseThrow(() -> new Failure(503, "this manager has no Docker Engine to query the registry")));
     routes.get("/distribution/{name*}/json", call ->
         engine.askRegistry(call.target().replaceFirst("\\?.*", ""), call.header("X-Registry-Auth"))
-            .orElseThrow(() -> Failure.notFound("this node asks no registry about " + call.variable("name"))));
+            .orElseThrow(() -> Failure.notFound("this node cannot query a registry for " + call.variable("name"))));
   }
 
   private Reply find(Call call) {
@@ -89,7 +89,7 @@ public final class ImageDigests {
     return onNodes(name, "")
         .map(image -> isInNoRegistry && image.getOriginUnknown() ? image.toBuilder().setFromRegistry(false).build() : image)
         .filter(image -> isGone || isUnreachable || !image.getFromRegistry()).map(this::reply).or(() -> later(registry))
-        .orElseThrow(() -> Failure.notFound("this node asks no registry about " + name));
+        .orElseThrow(() -> Failure.notFound("this node cannot query a registry for " + name));
   }
 
   /** With the swarm's login, which may have expired, and then with the client's. Empty if nobody has asked the registry. */

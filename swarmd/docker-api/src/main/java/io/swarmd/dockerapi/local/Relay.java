@@ -70,7 +70,7 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
         callback.failed(broken);
       } else {
         new Answer(response, target.version()).fail(
-            new Failure(502, engine + " did not answer to the end: " + broken.getMessage()));
+            new Failure(502, engine + " sent an incomplete response: " + broken.getMessage()));
         callback.succeeded();
       }
     }
@@ -125,7 +125,7 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
     if (sent.isDone()) {
       callback.succeeded();
     } else {
-      callback.failed(new IOException("the Engine answered before it had heard all"));
+      callback.failed(new IOException("the Engine responded before the request was complete"));
     }
   }
 
@@ -244,7 +244,7 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
     /** Never called: the tunnel registers its own callback. */
     @Override
     public void onFillable() {
-      throw new IllegalStateException("a tunnel reads by itself");
+      throw new IllegalStateException("the tunnel registers its own read callback");
     }
 
     @Override

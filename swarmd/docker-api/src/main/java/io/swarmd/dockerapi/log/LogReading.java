@@ -75,7 +75,7 @@ public final class LogReading {
       return Status.OK;
     } catch (StatusRuntimeException ended) {
       if (Context.current().isCancelled()) {
-        throw new IOException("the reader has gone");
+        throw new IOException("the client has disconnected");
       }
       return ended.getStatus();
     }

@@ -169,8 +169,8 @@ final class NetworkPruning {
         return DATE.parseBest(text, OffsetDateTime::from, LocalDateTime::from) instanceof OffsetDateTime exact
             ? exact.toInstant() : LocalDateTime.from(DATE.parse(text)).atZone(ZoneId.systemDefault()).toInstant();
       } catch (DateTimeException malformed) {
-        throw Failure.invalid("invalid filter 'until=" + text + "': give a span such as 24h or a time such as "
-            + "2026-01-31T12:00:00");
+        throw Failure.invalid("invalid filter 'until=" + text
+            + "': use a duration such as 24h or a time such as 2026-01-31T12:00:00");
       }
     }
   }

@@ -151,7 +151,7 @@ public final class ClusterShapes {
     @Override
     public Object read(JsonNode json, FieldLocation place) {
       if (!json.isTextual()) {
-        throw new BodyFault("invalid JSON: " + place + " must be a text");
+        throw new BodyFault("invalid JSON: " + place + " must be a string");
       }
       return ByteString.copyFromUtf8(json.textValue());
     }

@@ -94,7 +94,7 @@ final class TaskTemplateShapes {
         resources.clearSwapBytes();
         return;
       }
-      throw new BodyFault("invalid Resources: SwapBytes needs a limit of memory (Limits.MemoryBytes)");
+      throw new BodyFault("invalid Resources: SwapBytes requires a memory limit (Limits.MemoryBytes)");
     }
   }
 

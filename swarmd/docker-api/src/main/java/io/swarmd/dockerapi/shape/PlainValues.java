@@ -54,7 +54,7 @@ enum PlainValues implements Values.Located {
 
   static String text(JsonNode json, FieldLocation place) {
     if (!json.isTextual()) {
-      throw BodyFault.malformed(place + " must be a text");
+      throw BodyFault.malformed(place + " must be a string");
     }
     return json.textValue();
   }

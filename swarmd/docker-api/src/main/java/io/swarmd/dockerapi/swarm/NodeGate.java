@@ -31,7 +31,7 @@ public final class NodeGate implements NodeLife {
   }
 
   private static String trouble(Standing standing) {
-    return "This node cannot go on in its swarm: " + standing.error();
+    return "This node cannot continue in its swarm: " + standing.error();
   }
 
   private void require(Function<NodeAnswers, Optional<SwarmRefusal>> asked) {
@@ -64,7 +64,7 @@ public final class NodeGate implements NodeLife {
   public synchronized void leave(boolean force) {
     Standing standing = node.standing();
     if (!force && standing.isManager() && hasFailed(standing)) {
-      throw new Failure(503, trouble(standing) + ". To leave would empty its state directory: use `--force` if that is meant");
+      throw new Failure(503, trouble(standing) + ". Leaving would erase its state directory: use `--force` to leave anyway");
     }
     require(answers -> answers.toLeave(force));
     node.leave(force);

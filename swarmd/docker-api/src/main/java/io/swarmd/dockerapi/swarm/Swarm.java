@@ -70,7 +70,7 @@ public final class Swarm {
 
   private Cluster cluster() {
     return managers.control().listClusters(ListClustersRequest.getDefaultInstance()).getClustersList().stream()
-        .findFirst().orElseThrow(() -> new Failure(503, "the cluster is being founded; try again in a moment"));
+        .findFirst().orElseThrow(() -> new Failure(503, "the cluster is being initialized; try again in a moment"));
   }
 
   private static String text(JsonNode body, String name) {

@@ -139,11 +139,11 @@ public final class Volumes {
     if (call.version().before(1, 42) || !VolumeShapes.isForCluster(call.body())) {
       return engine.askForWork("POST", call.target(), Optional.of(call.body())).map(Volumes::withAdvice)
           .orElseThrow(() -> new Failure(501, engine.absence()
-              + "; a volume of the cluster needs --type: docker volume create --type mount --driver DRIVER NAME"));
+              + "; a cluster volume needs --type: docker volume create --type mount --driver DRIVER NAME"));
     }
     VolumeSpec spec = VolumeShapes.read(call.body());
     if (ENGINES_OWN.contains(spec.getDriver().getName())) {
-      throw Failure.invalid("a volume of the cluster cannot be made by the driver local: name a CSI plugin with --driver");
+      throw Failure.invalid("the local driver cannot create a cluster volume: specify a CSI plugin with --driver");
     }
     return new Reply.Json(201, VolumeShapes.toJson(
         managers.control().createVolume(CreateVolumeRequest.newBuilder().setSpec(spec).build()).getVolume()));
@@ -154,7 +154,7 @@ public final class Volumes {
     return reply instanceof Reply.Json(int status, JsonNode body) && status >= 400
         && body.path("message").asText().contains("\"volumedriver\"")
         ? new Reply.Json(status, ((ObjectNode) body.deepCopy()).put("message", body.path("message").asText()
-            + "; for a volume of the cluster, add --type mount or --type block")) : reply;
+            + "; for a cluster volume, add --type mount or --type block")) : reply;
   }
 
   /** Only volumes of the cluster can be updated. */

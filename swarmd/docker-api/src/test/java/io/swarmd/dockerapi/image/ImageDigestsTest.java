@@ -303,7 +303,7 @@ class ImageDigestsTest {
       assertThat(find("app:latest")).startsWith("HTTP/1.1 " + status);
     }
     failures.add(new Failure(404, "Path /v1.41/distribution/app:latest/json is not supported"));
-    assertThat(find("app:latest")).as("with Podman").contains("asks no registry");
+    assertThat(find("app:latest")).as("with Podman").contains("cannot query a registry");
     failures.add(new Failure(404, "manifest unknown"));
     assertThat(find("app:latest")).contains("sha256:old", "\"Platforms\":[]");
   }

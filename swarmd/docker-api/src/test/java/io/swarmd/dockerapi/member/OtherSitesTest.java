@@ -50,7 +50,8 @@ class OtherSitesTest {
     for (String call : calls) {
       assertThat(ask(call, "Sec-Fetch-Site: cross-site")).as(call).startsWith(REFUSED);
     }
-    assertThat(ask("GET /v1.44/info", "Sec-Fetch-Site: cross-site")).contains("{\"message\":\"a browser asks this for a page");
+    assertThat(ask("GET /v1.44/info", "Sec-Fetch-Site: cross-site"))
+        .contains("{\"message\":\"a browser sent this request for a page");
     for (String call : List.of("POST /v1.44/swarm/leave?force=1", "POST /v1.44/containers/x/start", "POST /session",
         "GET /containers/x/attach/ws", "GET /events", "GET /containers/x/logs?follow=1", "OPTIONS /info", "GET /nothing")) {
       assertThat(ask(call, "Origin: https://evil.example", "Sec-Fetch-Site: cross-site")).as(call).startsWith(REFUSED);

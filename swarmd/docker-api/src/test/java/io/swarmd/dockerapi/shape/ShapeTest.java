@@ -58,8 +58,8 @@ class ShapeTest {
 
   @Test
   void errorsSayWhatIsExpected() {
-    assertThatThrownBy(() -> CONTAINER.fromJson(json("{'Image':1}"))).hasMessage("invalid JSON: Image must be a text");
-    assertThatThrownBy(() -> CONTAINER.fromJson(json("{'Args':['a',2]}"))).hasMessage("invalid JSON: Args[1] must be a text");
+    assertThatThrownBy(() -> CONTAINER.fromJson(json("{'Image':1}"))).hasMessage("invalid JSON: Image must be a string");
+    assertThatThrownBy(() -> CONTAINER.fromJson(json("{'Args':['a',2]}"))).hasMessage("invalid JSON: Args[1] must be a string");
     assertThatThrownBy(() -> CONTAINER.fromJson(json("{'Labels':[]}"))).hasMessage("invalid JSON: Labels must be an object");
     assertThatThrownBy(() -> UPDATE.fromJson(json("{'Parallelism':-1}")))
         .hasMessage("invalid JSON: Parallelism must be from 0 to 18446744073709551615");

@@ -126,7 +126,7 @@ class NodeAnswersTest {
   void failedNodeReportsItsErrorForEveryCommand() throws IOException {
     String why = "the log in /state/raft cannot be written: no space left on device";
     node.stands(new Standing(State.ERROR, "a", "192.0.2.1", true, Optional.empty(), why, List.of()));
-    String expected = "503 This node cannot go on in its swarm: " + why;
+    String expected = "503 This node cannot continue in its swarm: " + why;
     for (String line : ONLY_MANAGERS_KNOW) {
       assertThat(answer(line, line.startsWith("POST") ? "{\"Role\":\"worker\",\"Availability\":\"active\"}" : "")).as(line)
           .isEqualTo(expected);
@@ -134,7 +134,7 @@ class NodeAnswersTest {
     assertThat(answer("POST /configs/create", "{\"Name\":\"c\",\"Data\":\"YQ==\"}")).isEqualTo(expected);
     assertThat(answer("POST /swarm/init", "{\"ListenAddr\":\"0.0.0.0\"}")).isEqualTo(expected);
     assertThat(answer("POST /swarm/join", "{\"ListenAddr\":\"0.0.0.0\",\"RemoteAddrs\":[\"192.0.2.2\"]}")).isEqualTo(expected);
-    assertThat(answer("POST /swarm/leave", "")).startsWith(expected).contains("would empty its state directory");
+    assertThat(answer("POST /swarm/leave", "")).startsWith(expected).contains("would erase its state directory");
     assertThat(answer("POST /swarm/leave?force=1", "")).isEqualTo(DONE);
   }
 

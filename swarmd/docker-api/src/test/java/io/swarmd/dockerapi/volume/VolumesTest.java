@@ -139,7 +139,7 @@ class VolumesTest {
         .contains("ClusterVolumeSpec.Availability: \\'sleep\\' is none of active, pause, drain");
     for (String driver : List.of("'local'", "''")) {
       assertThat(node.ask("POST /volumes/create", body.replace("'folders'", driver))).startsWith("400")
-          .contains("name a CSI plugin with --driver");
+          .contains("specify a CSI plugin with --driver");
     }
     node.isManager = false;
     assertThat(node.ask("POST /volumes/create", body)).startsWith("503");
@@ -151,10 +151,10 @@ class VolumesTest {
     assertThat(node.ask("POST /volumes/create", "{'Name':'mine','Driver':'local'}")).startsWith("201");
     assertThat(node.engine).containsExactly("near", "mine");
     assertThat(node.ask("POST /volumes/create", "{'Name':'new','Driver':'folders'}")).startsWith("400")
-        .contains("capability; for a volume of the cluster, add --type mount or --type block");
+        .contains("capability; for a cluster volume, add --type mount or --type block");
     withoutEngine();
     assertThat(node.ask("POST /volumes/create", "{'Name':'new','Driver':'folders'}")).startsWith("501")
-        .contains("a volume of the cluster needs --type");
+        .contains("a cluster volume needs --type");
     assertThat(node.changes).isEmpty();
   }
 

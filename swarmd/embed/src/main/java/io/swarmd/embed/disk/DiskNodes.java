@@ -132,8 +132,8 @@ public final class DiskNodes implements NodeStarter {
           Optional<String> unasked = files.filter(Files::isDirectory).map(file -> file.getFileName().toString())
               .filter(name -> nodes.stream().noneMatch(node -> node.name().equals(name))).sorted().findFirst();
           if (unasked.isPresent()) {
-            throw new IllegalArgumentException("directory: " + path + " has the node " + unasked.get()
-                + " in it, too: ask for as many managers and workers as were started there, or name another directory");
+            throw new IllegalArgumentException("directory: " + path + " also contains the node " + unasked.get()
+                + ": use as many managers and workers as were started there, or another directory");
           }
         }
         return new SwarmDirectory(path);
@@ -157,7 +157,8 @@ public final class DiskNodes implements NodeStarter {
         Files.writeString(file, port + "\n");
         return port;
       } catch (NumberFormatException damaged) {
-        throw new IllegalStateException(file + " holds no port: write the manager's there, as the log of its last run has it",
+        throw new IllegalStateException(file
+            + " contains no port: write the manager's port there, as shown in the log of its last run",
             damaged);
       } catch (IOException failed) {
         throw new UncheckedIOException(failed);

@@ -119,7 +119,7 @@ final class Managers implements AutoCloseable {
   /** A channel to any running manager. */
   Channel any() {
     return running.keySet().stream().findFirst().map(channels::get)
-        .orElseThrow(() -> new IllegalStateException("no manager runs"));
+        .orElseThrow(() -> new IllegalStateException("no manager is running"));
   }
 
   void stop(String name) {
@@ -197,7 +197,7 @@ final class Managers implements AutoCloseable {
 
     private static CompletableFuture<Void> unchangeable() {
       return CompletableFuture.failedFuture(new UnsupportedOperationException(
-          "a swarm in memory keeps its managers: one with a directory can change them"));
+          "the managers of an in-memory swarm cannot change: use a swarm with a directory"));
     }
   }
 

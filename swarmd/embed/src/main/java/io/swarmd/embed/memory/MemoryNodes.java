@@ -100,7 +100,7 @@ public final class MemoryNodes implements NodeStarter {
 
     private void end(CompletableFuture<Void> agentsEnd) {
       try {
-        Deadline.await(agentsEnd, "the tasks of " + plan.name() + " to end");
+        Deadline.await(agentsEnd, "the tasks of " + plan.name() + " to stop");
       } finally {
         executor.close();
         if (plan.isManager()) {

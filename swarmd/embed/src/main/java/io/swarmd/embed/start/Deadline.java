@@ -29,10 +29,10 @@ public final class Deadline {
       Throwable cause = FailureCause.of(failed);
       throw cause instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(cause.getMessage(), cause);
     } catch (TimeoutException late) {
-      throw new IllegalStateException("waited " + SECONDS + " s in vain for " + what, late);
+      throw new IllegalStateException("waited " + SECONDS + " s and timed out waiting for " + what, late);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while it waited for " + what, interrupted);
+      throw new IllegalStateException("interrupted while waiting for " + what, interrupted);
     }
   }
 
@@ -46,13 +46,13 @@ public final class Deadline {
     long began = System.nanoTime();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - began > TimeUnit.SECONDS.toNanos(SECONDS)) {
-        throw new IllegalStateException("waited " + SECONDS + " s in vain for " + what);
+        throw new IllegalStateException("waited " + SECONDS + " s and timed out waiting for " + what);
       }
       try {
         TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
-        throw new IllegalStateException("interrupted while it waited for " + what, interrupted);
+        throw new IllegalStateException("interrupted while waiting for " + what, interrupted);
       }
     }
   }

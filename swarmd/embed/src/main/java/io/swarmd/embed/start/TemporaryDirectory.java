@@ -17,7 +17,7 @@ public record TemporaryDirectory(Path path, Thread atExit) implements AutoClosea
       Runtime.getRuntime().addShutdownHook(atExit);
       return new TemporaryDirectory(path, atExit);
     } catch (IOException failed) {
-      throw new UncheckedIOException("no directory for sockets can be made in "
+      throw new UncheckedIOException("cannot create a socket directory in "
           + System.getProperty("java.io.tmpdir") + ": " + failed.getMessage(), failed);
     }
   }

@@ -319,7 +319,7 @@ public final class AcmeAuthorities implements HostAuthorities {
           false, Optional.empty());
     }
     // An order that the CA no longer knows is not always answered with a problem document.
-    return new Failure("the CA at " + host + " cannot be asked: " + OutboundClient.rootCause(causes.getFirst()),
+    return new Failure("the CA at " + host + " cannot be queried: " + OutboundClient.rootCause(causes.getFirst()),
         String.valueOf(causes.getLast().getMessage()).startsWith("HTTP 4"), Optional.empty());
   }
 }

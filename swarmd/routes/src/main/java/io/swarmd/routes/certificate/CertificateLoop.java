@@ -358,7 +358,7 @@ public final class CertificateLoop extends Reconciler<String> {
           case CallResult.Succeeded(T value) -> result.apply(value, at);
           case CallResult.Failed(Throwable cause) -> failed(from, cause, at);
           // The order is kept, because the CA may have issued the certificate.
-          case CallResult.Unknown(_) -> failed(from, new Failure("the CA does not answer", false, Optional.empty()), at);
+          case CallResult.Unknown(_) -> failed(from, new Failure("the CA does not respond", false, Optional.empty()), at);
         });
       });
       return true;
@@ -366,7 +366,7 @@ public final class CertificateLoop extends Reconciler<String> {
 
     private HostCertificate failed(HostCertificate from, Throwable cause, Instant at) {
       Failure known = cause instanceof Failure own ? own : new Failure(cause.toString(), true, Optional.empty());
-      log.warn("{} gets no certificate: {}", name, known.getMessage());
+      log.warn("cannot obtain a certificate for {}: {}", name, known.getMessage());
       return OrderRules.failed(from, known, at);
     }
   }

@@ -56,10 +56,10 @@ final class HostRequests {
     try (OutboundClient client = new OutboundClient("")) {
       int status = client.postToHook(url, Map.of(), json, HOOK_LIMIT);
       if (status / 100 != 2) {
-        throw new Failure("the DNS hook answers " + status, true, Optional.empty());
+        throw new Failure("the DNS hook returned " + status, true, Optional.empty());
       }
     } catch (IOException | InterruptedException unanswered) {
-      throw new Failure("the DNS hook cannot be asked: " + OutboundClient.rootCause(unanswered), true, Optional.empty());
+      throw new Failure("cannot reach the DNS hook: " + OutboundClient.rootCause(unanswered), true, Optional.empty());
     }
   }
 
@@ -68,7 +68,7 @@ final class HostRequests {
     try {
       post(hook, action, name, value);
     } catch (Failure failure) {
-      log.warn("the DNS record {} may be left: {}", name, failure.getMessage());
+      log.warn("the DNS record {} may not have been removed: {}", name, failure.getMessage());
     }
   }
 }

@@ -75,7 +75,7 @@ final class OrderRules {
           .setError(host + " has no address: point its A or AAAA record at the swarm's nodes").build();
     }
     return stored.hasNextTry() ? stored : stored.toBuilder().setNextTry(WireTime.timestamp(now.plus(BACKOFF.getFirst())))
-        .setError("port 80 of " + host + " does not lead to a door: check its DNS record and firewalls").build();
+        .setError("port 80 of " + host + " does not reach a proxy: check its DNS record and firewalls").build();
   }
 
   static HostCertificate ordered(HostCertificate stored, Order order, Instant now) {

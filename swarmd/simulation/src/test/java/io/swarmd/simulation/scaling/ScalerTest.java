@@ -50,7 +50,7 @@ class ScalerTest {
     web.silentNodes = LoadedService.NODES;
     assertThat(web.run(900, 10)).isEqualTo(6);
     assertThat(web.run(900, LOW)).isEqualTo(6);
-    assertThat(reason()).isEqualTo("stays until its tasks have usage data");
+    assertThat(reason()).isEqualTo("unchanged until its tasks have usage data");
   }
 
   @Test
@@ -59,7 +59,7 @@ class ScalerTest {
     web.run(240, LOW);
     web.lead();
     assertThat(web.run(295, LOW)).isEqualTo(6);
-    assertThat(reason()).startsWith("shrinks once the load has been below");
+    assertThat(reason()).startsWith("scales down once the load has been below");
     assertThat(web.run(60, LOW)).isEqualTo(2);
     assertThat(ScalingText.change(web.service().getScaling().getLastChange())).matches("\\d to 2 tasks, as CPU was at \\d+%");
   }
@@ -93,7 +93,7 @@ class ScalerTest {
     web.change(service -> service.getSpecBuilder().getAnnotationsBuilder().putLabels("swarmd.scale.max", "8"));
     web.run(600, 10);
     assertThat(web.most()).isEqualTo(8);
-    assertThat(reason()).isEqualTo("at its maximum: the load asks for more");
+    assertThat(reason()).isEqualTo("at its maximum: the load needs more");
   }
 
   @Test
@@ -103,7 +103,7 @@ class ScalerTest {
     long grown = web.run(600, 10);
     assertThat(grown).isGreaterThan(12);
     assertThat(web.run(900, LOW)).isEqualTo(grown);
-    assertThat(reason()).isEqualTo("shrinks once its update has ended");
+    assertThat(reason()).isEqualTo("scales down once its update has finished");
 
     Service.Builder rest = web.service().toBuilder().setMeta(before.getMeta()).setScaling(before.getScaling());
     rest.getSpecBuilder().getReplicatedBuilder().setReplicas(6);

@@ -150,10 +150,10 @@ public final class AccessControl {
 
     private Optional<Refusal> foreign(Request request) {
       if (CrossOriginGuard.ask(request.getHeaders())) {
-        return Refusal.forbidden("another site's page may not ask");
+        return Refusal.forbidden("cross-site requests are not allowed");
       }
       return access instanceof Access.ThisMachine && !isNamedAsThisMachine(request)
-          ? Refusal.forbidden("this page is for its own machine: call it localhost") : Optional.empty();
+          ? Refusal.forbidden("this page is local only: open it as localhost") : Optional.empty();
     }
 
     private Optional<Refusal> viewingOnly(Request request) {
@@ -182,7 +182,7 @@ public final class AccessControl {
         X509Certificate[] chain = certificates(request);
         Optional<User> named = RequestUser.ofConnection(request);
         if (named.isEmpty()) {
-          return Refusal.forbidden("a certificate of swarmctl login does not open this page");
+          return Refusal.forbidden("a certificate from swarmctl login is not valid for the web UI");
         }
         user = named.get();
         if (!isOfUsers.test(chain)) {
@@ -197,7 +197,7 @@ public final class AccessControl {
         return Refusal.forbidden("the swarm has an access policy, so this page must know its users: "
             + "give the policy a login provider (oidc), or serve the page with client certificates");
       } else if (LoginRoute.PATH.equals(path)) {
-        return Optional.of(new Refusal(403, "the swarm has an access policy, so the password opens nothing", true));
+        return Optional.of(new Refusal(403, "the swarm has an access policy, so password login is disabled", true));
       } else if (ProviderLogin.PATHS.contains(path)) {
         return Optional.empty();
       } else {
@@ -278,7 +278,7 @@ public final class AccessControl {
       Semaphore own = tries.computeIfAbsent(owner, any -> new Semaphore(AT_A_TIME, true));
       try {
         if (!own.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-          throw new Failure(429, "too many try to log in from your address: try again in a moment");
+          throw new Failure(429, "too many login attempts from your address: try again in a moment");
         }
         try {
           return checkPassword(call.body().path("password").asText());
@@ -290,7 +290,7 @@ public final class AccessControl {
         }
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
-        throw new Failure(503, "this page stops");
+        throw new Failure(503, "the web UI is stopping");
       }
     }
 

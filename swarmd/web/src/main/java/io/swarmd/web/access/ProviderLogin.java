@@ -76,11 +76,11 @@ final class ProviderLogin {
   private Reply limited(Routes.Handler route, Call call) {
     try {
       if (!free.tryAcquire(ANSWER_SECONDS, TimeUnit.SECONDS)) {
-        throw new Failure(429, "too many try to log in: try again in a moment");
+        throw new Failure(429, "too many login attempts: try again in a moment");
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new Failure(503, "this page stops");
+      throw new Failure(503, "the web UI is stopping");
     }
     try {
       return route.answer(call);
@@ -156,7 +156,7 @@ final class ProviderLogin {
     // Only a cookie of begin() has a fitting state, so its time can be parsed after that.
     if (!MessageDigest.isEqual(bytes(attempt.state), bytes(call.body().path("state").asText()))
         || Instant.now().getEpochSecond() >= Long.parseLong(cookie.substring(0, cookie.indexOf('.')))) {
-      throw refuse(stranger, 401, "this browser has not begun that login, or more than 10 minutes ago: log in again");
+      throw refuse(stranger, 401, "this login was not started in this browser, or is older than 10 minutes: log in again");
     }
     if (call.body().hasNonNull("error")) {
       throw refuse(stranger, 401, "the provider rejects the login: " + error(call.body()));
@@ -192,14 +192,14 @@ final class ProviderLogin {
         throw refuse(stranger, 401, "the provider rejects the login: " + error(answer));
       }
       if (!answer.path("id_token").isTextual()) {
-        throw new Failure(502, "the provider's answer has no id_token");
+        throw new Failure(502, "the provider's response has no id_token");
       }
       return CheckIdTokenRequest.newBuilder().setIdToken(answer.path("id_token").asText()).setNonce(attempt.nonce)
           .setAccessToken(answer.path("access_token").asText("")).build();
     } catch (JsonProcessingException malformed) {
-      throw new Failure(502, "the provider's token_endpoint does not answer with JSON");
+      throw new Failure(502, "the provider's token_endpoint did not return JSON");
     } catch (IOException unreached) {
-      throw new Failure(502, "the provider cannot be asked: " + unreached.getMessage());
+      throw new Failure(502, "the provider cannot be reached: " + unreached.getMessage());
     }
   }
 

@@ -70,7 +70,7 @@ public final class WebStreams implements AutoCloseable {
       return read().policy;
     } catch (Failure | StatusRuntimeException unanswered) {
       if (last.isPresent()) {
-        throw new Failure(503, "the manager here does not answer, so the access policy cannot be read");
+        throw new Failure(503, "the local manager does not respond, so the access policy cannot be read");
       }
       return Optional.empty();
     }

@@ -59,7 +59,7 @@ public record ChangeRoutes(Managers managers) {
     }
     Service service = service(call);
     if (!service.getSpec().hasReplicated()) {
-      throw Failure.invalid("replicas: the service has no number of tasks that could be changed");
+      throw Failure.invalid("replicas: the service has no replica count to change");
     }
     ServiceSpec.Builder spec = service.getSpec().toBuilder();
     spec.getReplicatedBuilder().setReplicas(wanted.intValue());
@@ -135,7 +135,7 @@ public record ChangeRoutes(Managers managers) {
     }
     Service service = service(call);
     if (service.getSpecVersion().getIndex() != seen.longValue()) {
-      throw Failure.invalid("seen: the service was changed meanwhile; look at it again");
+      throw Failure.invalid("seen: the service was changed meanwhile; review it and try again");
     }
     return service;
   }

@@ -47,7 +47,7 @@ public final class LogRoute {
         .setOptions(LogSubscriptionOptions.newBuilder().setFollow(true).setTail(-1 - LINES)).build();
     return new Reply.Stream("text/event-stream", (out, client) -> {
       if (!free.tryAcquire()) {
-        out.write(new LogEvents().failure(MAX + " logs are read already: close one"));
+        out.write(new LogEvents().failure(MAX + " log streams are already open: close one"));
         return;
       }
       try (WebStreams.OpenStream stream = streams.open(call).orElseThrow(() -> new IOException("the user has lost access"))) {

@@ -18,7 +18,7 @@ public record ManagerAnswers(Function<Call, ObjectNode> answer) implements Route
     } catch (StatusRuntimeException refused) {
       String text = refused.getStatus().getDescription();
       throw new Failure(Failure.of(refused).status(),
-          text == null ? "the manager answers " + refused.getStatus().getCode() : text);
+          text == null ? "the manager returned " + refused.getStatus().getCode() : text);
     }
   }
 }

@@ -156,7 +156,7 @@ public final class LiveSwarm implements AutoCloseable {
     synchronized (this) {
       now = Optional.ofNullable(running.get(Reader.of(caller)));
     }
-    return now.orElseThrow(() -> new Failure(503, "nobody watches the swarm: open the page first")).updates.read(reading);
+    return now.orElseThrow(() -> new Failure(503, "no live connection to the swarm: open the page first")).updates.read(reading);
   }
 
   @Override
@@ -269,7 +269,7 @@ public final class LiveSwarm implements AutoCloseable {
 
     private static String reason(StatusRuntimeException broken) {
       String description = broken.getStatus().getDescription();
-      return description == null ? "it answers " + broken.getStatus().getCode() : description;
+      return description == null ? "it returned " + broken.getStatus().getCode() : description;
     }
 
     private void pollManagers() {

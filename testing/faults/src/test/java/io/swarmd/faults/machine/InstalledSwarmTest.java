@@ -196,7 +196,7 @@ class InstalledSwarmTest {
     each(machine -> machine.run("ufw allow 22/tcp; ufw --force enable"), MANAGER, PLAIN);
     Output closed = PLAIN.attempt("swarmd check --join-addr 198.51.100.2");
     assertThat(closed.succeeded()).isFalse();
-    assertThat(closed.text()).contains("WARN  Engine", "FAIL  firewall   ufw closes port 4789/udp", "2377 cannot be reached");
+    assertThat(closed.text()).contains("WARN  Engine", "FAIL  firewall   ufw blocks port 4789/udp", "2377 cannot be reached");
 
     each(machine -> machine.run(fixes(closed.text(), "ufw")), MANAGER, PLAIN);
     join(PLAIN);
@@ -278,7 +278,7 @@ class InstalledSwarmTest {
   void firewalldNeedsOnlyThePortsOfNodes() {
     PLAIN.run("ufw disable; systemctl enable --now firewalld");
     String closed = PLAIN.attempt("swarmd check").text();
-    assertThat(closed).contains("firewalld closes port 4789/udp", "overlay traffic does not get to 198.51.100.2");
+    assertThat(closed).contains("firewalld blocks port 4789/udp", "overlay traffic does not get to 198.51.100.2");
     PLAIN.run(fixes(closed, "firewall-cmd"));
 
     MANAGER.awaitAnswer(8070, AT_ONCE);

@@ -109,7 +109,7 @@ class PageInBrowserTest {
   void itFollowsChangesOfTheSwarm() {
     deploySome();
     open("");
-    shows("1 problem", HARMFUL, "1 task waits");
+    shows("1 problem", HARMFUL, "1 task pending");
     manager.put(TestObjects.task("harmful2", harmful, 2, "w2", TaskState.RUNNING));
     shows("No problems: 22 tasks running");
     manager.put(TestObjects.down(TestObjects.node("w2", NodeRole.WORKER)));
@@ -121,10 +121,10 @@ class PageInBrowserTest {
     manager.put(running("m1", NodeRole.MANAGER, "0.5.20270105.080000"), running("m2", NodeRole.MANAGER, ""),
         running("w1", NodeRole.WORKER, "0.1.20261230.235959"));
     open("");
-    shows("m2, w1 still run 0.4.20261230.235959 or 0.3: the upgrade to 0.5.20270105.080000 is half done; new features wait");
+    shows("m2, w1 still run 0.4.20261230.235959 or 0.3: the upgrade to 0.5.20270105.080000 is incomplete; new features wait");
     browser.picture(PICTURES.resolve("upgrade.png"), true);
     manager.put(running("m2", NodeRole.MANAGER, "0.5.20270105.080000"), running("w1", NodeRole.WORKER, "0.5.20270105.080000"));
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(browser.text()).doesNotContain("half done", "0.5.2027"));
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(browser.text()).doesNotContain("incomplete", "0.5.2027"));
     open("#/node/w1");
     shows("swarmd version", "0.5.20270105.080000");
   }
@@ -223,7 +223,7 @@ class PageInBrowserTest {
     manager.put(TestObjects.node("m1", NodeRole.MANAGER), rejected,
         TestObjects.failed("r1", rejected, 1, "m1", LONG_ERROR, 1200));
     open("");
-    shows("1 problem", "0 of 1 run; the last failure: starting container failed", "(20 min ago)");
+    shows("1 problem", "0 of 1 running; the last failure: starting container failed", "(20 min ago)");
     open("#/service/rejected");
     shows("0/1 running", "shop_rejected.1", "20 min", "failed");
     assertThat(browser.text()).doesNotContain("No past tasks");

@@ -102,7 +102,7 @@ final class AttachedContainer implements TaskConnection {
       room.release(bytes.length);
     }
     if (broken) {
-      throw new IOException("the output of the container broke off");
+      throw new IOException("the container's output was interrupted");
     }
     try (InputStream end = engine.post("/containers/" + container.getId() + "/wait", Map.of())) {
       JsonNode code = JSON.readTree(end).path("StatusCode");
@@ -149,7 +149,7 @@ final class AttachedContainer implements TaskConnection {
       try {
         while (!room.tryAcquire(part.bytes().length, POLL_MILLIS, TimeUnit.MILLISECONDS)) {
           if (closed) {
-            throw new IOException("the client has gone");
+            throw new IOException("the client disconnected");
           }
           if (!hasEnded && !runs()) {
             hasEnded = true;

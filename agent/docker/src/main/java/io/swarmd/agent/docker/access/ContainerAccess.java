@@ -71,7 +71,7 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
       EngineSocket.write(connection.socket(), ByteBuffer.wrap(body));
       String status = EngineSocket.head(connection.socket()).lines().findFirst().orElse("");
       if (!status.matches("HTTP/1\\.1 (101|200) .*")) {
-        throw new IllegalStateException("the Engine does not " + what + ": " + status);
+        throw new IllegalStateException("the Engine failed to " + what + ": " + status);
       }
       TaskConnection begun = command.get();
       if (asked.hasSize()) {
@@ -163,7 +163,7 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
           .setTarget("/exec/" + id + "/start").addHeaders(header("Upgrade", "tcp"))
           .addHeaders(header("Content-Type", "application/json")).addHeaders(header("Content-Length", "" + body.length)).build());
       SocketConnection connection = new SocketConnection(socket);
-      return takeOver(connection, body, "begin the command", asked,
+      return takeOver(connection, body, "start the command", asked,
           () -> new ContainerCommand(engine, id, asked.getTerminal(), connection));
     }
 
@@ -343,7 +343,7 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
       int ends = 0;
       while (ends < 2) {
         if (socket.read(one.clear()) < 0 || head.size() >= MAX_HEAD_BYTES) {
-          throw new IOException("the Engine gives no answer");
+          throw new IOException("no response from the Engine");
         }
         byte next = one.get(0);
         head.write(next);

@@ -79,7 +79,7 @@ final class CdiSpecs {
     for (JsonNode device : spec.path("devices")) {
       String name = device.path("name").asText();
       if (!name.matches("[\\w.:-]+")) {
-        throw new IllegalArgumentException("\"" + name + "\" is no name of a device");
+        throw new IllegalArgumentException("\"" + name + "\" is not a valid device name");
       }
       devices.put(kind + "=" + name, new Device(List.of(spec.path("containerEdits"), device.path("containerEdits"))));
     }

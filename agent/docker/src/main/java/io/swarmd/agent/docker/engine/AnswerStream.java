@@ -25,7 +25,7 @@ public abstract class AnswerStream<T> implements ResultCallback<T> {
       try {
         stream.close();
       } catch (IOException closed) {
-        log.debug("an Engine's answer had ended", closed);
+        log.debug("the Engine's response was already closed", closed);
       }
     });
   }

@@ -110,7 +110,7 @@ public final class ContainerEvents implements AutoCloseable {
               .withSince(from).exec(this);
           return end.join();
         });
-        return "the Engine at " + engine.address() + " ended the stream of its events";
+        return "the Engine at " + engine.address() + " closed its event stream";
       } catch (RuntimeException failure) {
         return failure.getMessage();
       }

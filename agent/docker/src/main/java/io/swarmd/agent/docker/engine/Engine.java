@@ -200,7 +200,7 @@ public final class Engine implements AutoCloseable {
     try (DockerHttpClient.Response response = open(request)) {
       return JSON.readTree(response.getBody());
     } catch (JacksonException unreadable) {
-      throw new IllegalStateException("the Engine's answer to " + request.path() + " is not readable", unreadable);
+      throw new IllegalStateException("the Engine's response to " + request.path() + " is not readable", unreadable);
     } catch (IOException broken) {
       throw gone(broken);
     }
@@ -212,7 +212,7 @@ public final class Engine implements AutoCloseable {
     try {
       client.close();
     } catch (IOException closed) {
-      log.debug("connections to the Engine at {} had ended", address, closed);
+      log.debug("connections to the Engine at {} were already closed", address, closed);
     }
   }
 
@@ -231,7 +231,7 @@ public final class Engine implements AutoCloseable {
       root = root.getCause();
     }
     String reason = root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
-    return new TemporaryFailure("the Engine at " + address + " does not answer: " + reason, why);
+    return new TemporaryFailure("the Engine at " + address + " does not respond: " + reason, why);
   }
 
   /** Extracts the Engine's own message from the library's exception message. */

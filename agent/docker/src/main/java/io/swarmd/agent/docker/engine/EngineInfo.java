@@ -58,7 +58,7 @@ public final class EngineInfo implements AutoCloseable {
     threads.execute(this::awaitFirst);
     CompletableFuture.delayedExecutor(ANSWER.toSeconds(), TimeUnit.SECONDS, threads).execute(() -> {
       if (isWaiting()) {
-        log.warn("the Engine at {} does not answer yet: this node takes no tasks until it does", engine.address());
+        log.warn("the Engine at {} does not respond yet: this node accepts no tasks until it does", engine.address());
       }
     });
   }
@@ -89,7 +89,7 @@ public final class EngineInfo implements AutoCloseable {
       sign.join();
     } catch (CompletionException failure) {
       throw new IllegalStateException(
-          Objects.requireNonNullElse(failure.getCause().getMessage(), "the Engine does not answer"), failure.getCause());
+          Objects.requireNonNullElse(failure.getCause().getMessage(), "the Engine does not respond"), failure.getCause());
     }
   }
 
@@ -175,7 +175,7 @@ public final class EngineInfo implements AutoCloseable {
         .completeOnTimeout(null, ANSWER.toSeconds(), TimeUnit.SECONDS).thenApply(description -> {
           if (description == null) {
             throw new TemporaryFailure(
-                "the Engine at " + engine.address() + " does not answer within " + ANSWER.toSeconds() + " s");
+                "the Engine at " + engine.address() + " does not respond within " + ANSWER.toSeconds() + " s");
           }
           return description;
         });

@@ -73,7 +73,7 @@ public final class Download extends AnswerStream<PullResponseItem> {
       Thread.startVirtualThread(() -> follow(answer));
       await();
     } catch (IOException broken) {
-      throw new IllegalStateException("Podman's answer is not readable: " + broken.getMessage(), broken);
+      throw new IllegalStateException("cannot parse Podman's response: " + broken.getMessage(), broken);
     }
   }
 
@@ -88,7 +88,7 @@ public final class Download extends AnswerStream<PullResponseItem> {
       }
       end.complete(null);
     } catch (IOException broken) {
-      end.completeExceptionally(new IllegalStateException("Podman ended the pull: " + broken.getMessage(), broken));
+      end.completeExceptionally(new IllegalStateException("Podman aborted the pull: " + broken.getMessage(), broken));
     }
   }
 

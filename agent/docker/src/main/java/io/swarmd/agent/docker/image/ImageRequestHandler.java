@@ -73,7 +73,7 @@ final class ImageRequestHandler implements OfferedImages {
         }
         permits.add(call.getPermit());
       }
-      case CALL_NOT_SET -> throw new IllegalStateException("this node does not know this call about images: upgrade its swarmd");
+      case CALL_NOT_SET -> throw new IllegalStateException("this node does not support this image request: upgrade its swarmd");
     }
   }
 

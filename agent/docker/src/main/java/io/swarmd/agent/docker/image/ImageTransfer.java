@@ -106,7 +106,7 @@ public final class ImageTransfer implements BlobSources {
       exchange.images().remember(id, manifest, image.getRegistryNamesList());
       return id;
     } catch (IOException unwritten) {
-      throw new IllegalStateException("image " + name + " cannot be noted: " + unwritten.getMessage(), unwritten);
+      throw new IllegalStateException("image " + name + " cannot be recorded: " + unwritten.getMessage(), unwritten);
     } finally {
       coming.end();
     }

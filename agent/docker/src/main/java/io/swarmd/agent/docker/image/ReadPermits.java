@@ -28,7 +28,7 @@ final class ReadPermits {
   synchronized ImagePermit require(ReadImageRequest wanted) {
     ImagePermit permit = permits.get(wanted.getPermit());
     if (permit == null || !permit.getImageDigest().equals(wanted.getImageDigest())) {
-      throw new IllegalStateException("the leader has not said that anybody may read image " + wanted.getImageDigest() + " here");
+      throw new IllegalStateException("the leader has issued no permit to read image " + wanted.getImageDigest() + " here");
     }
     return permit;
   }

@@ -245,7 +245,7 @@ public final class IncomingVolumes {
       try {
         parts.close();
       } catch (IOException closed) {
-        log.debug("the copy of a volume had ended", closed);
+        log.debug("the volume stream was already closed", closed);
       }
     });
   }

@@ -53,7 +53,7 @@ final class VolumeFiles implements AutoCloseable {
     try {
       String said = holder.inputReader().readLine();
       if (said == null || !said.isEmpty()) {
-        throw new IOException("the Engine remaps users, and no user namespace can be made: " + said);
+        throw new IOException("the Engine remaps users, and no user namespace can be created: " + said);
       }
       Files.writeString(Path.of("/proc/" + holder.pid(), "uid_map"), "0 " + remap.user() + " " + MAPPED_IDS);
       Files.writeString(Path.of("/proc/" + holder.pid(), "gid_map"), "0 " + remap.group() + " " + MAPPED_IDS);

@@ -122,7 +122,7 @@ public final class VolumeSteps {
           "--tag=" + VolumeBackup.TAG), BackupLabels.keep(run.getPlan()).stream()).toArray(String[]::new));
       case FETCH -> moves.exclusively(run.getSpare(), () -> fetch(name, run, restic));
       case SWAP -> moves.exclusively(name, () -> swap(name, run.getSpare()));
-      case WAIT, STOP, UNRECOGNIZED -> throw new IOException("its node does not know this step: upgrade its swarmd");
+      case WAIT, STOP, UNRECOGNIZED -> throw new IOException("its node does not support this step: upgrade its swarmd");
     }
   }
 

@@ -124,13 +124,13 @@ final class VolumeStream {
     private byte[] read(int length) throws IOException {
       byte[] bytes = parts.readNBytes(length);
       if (bytes.length < length) {
-        throw new IOException("the copy broke off");
+        throw new IOException("the copy was interrupted");
       }
       return bytes;
     }
 
     private static IOException damaged() {
-      return new IOException("the data was damaged on its way");
+      return new IOException("the data was damaged in transit");
     }
   }
 }

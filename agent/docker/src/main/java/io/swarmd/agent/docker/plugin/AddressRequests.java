@@ -108,7 +108,7 @@ final class AddressRequests {
       requireAttachments().detach(taskId).orTimeout(LOG_DELAY.toSeconds(), TimeUnit.SECONDS).join();
     } catch (CompletionException failure) {
       if (Status.fromThrowable(failure).getCode() != Status.Code.NOT_FOUND) {
-        throw new TemporaryFailure("an address cannot be given back yet: " + failure.getMessage(), failure);
+        throw new TemporaryFailure("cannot release an address yet: " + failure.getMessage(), failure);
       }
     }
   }

@@ -117,7 +117,7 @@ final class Endpoints {
   private Task task(String id) {
     Task task = tasks.get(id);
     if (task == null) {
-      throw new IllegalStateException("task " + id + " is not one of this node");
+      throw new IllegalStateException("task " + id + " is not on this node");
     }
     return task;
   }
@@ -254,7 +254,7 @@ final class Endpoints {
     /** Runs work whose result nobody waits for. */
     private void runInOrder(String sandboxKey, Supplier<Void> work) {
       serialExecutor.run(sandboxKey, work).exceptionally(failure -> {
-        log.warn("a container started by hand is not served in all its networks: {}", failure.getMessage());
+        log.warn("cannot set up all networks of a manually started container: {}", failure.getMessage());
         return null;
       });
     }

@@ -80,7 +80,7 @@ public final class EngineNames {
     try {
       return of(arguments, Files.exists(file) ? Files.readString(file) : "");
     } catch (IOException unreadable) {
-      log.warn("which name servers the Engine gives to containers cannot be read: {}", unreadable.toString());
+      log.warn("cannot read the Engine's DNS settings: {}", unreadable.toString());
       return of(arguments, "");
     }
   }
@@ -91,7 +91,7 @@ public final class EngineNames {
     try {
       settings = JSON.readTree(file);
     } catch (JacksonException malformed) {
-      log.debug("an Engine with such a file does not start", malformed);
+      log.debug("malformed daemon.json: the Engine would not start with it", malformed);
     }
     return DNSConfig.newBuilder()
         .addAllNameservers(values(arguments, "--dns")).addAllNameservers(texts(settings.path("dns")))

@@ -56,7 +56,7 @@ final class ManualContainers {
     CompletableFuture<Task> arrival = new CompletableFuture<>();
     awaited.put(endpointId, arrival);
     try {
-      String taskId = AddressRequests.await(network, "a manager to answer", exhausted, () -> managers.requireAttachments()
+      String taskId = AddressRequests.await(network, "a manager to respond", exhausted, () -> managers.requireAttachments()
           .attach(endpointId, network.id(), words(options, EngineCopy.NAMES), words(options, EngineCopy.ADDRESS)));
       try {
         AddressRequests.await(network, "its address from the managers", exhausted, () -> arrival);

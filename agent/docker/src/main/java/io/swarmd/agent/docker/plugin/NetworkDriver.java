@@ -65,7 +65,7 @@ final class NetworkDriver {
         default -> StandbyDriver.answer(method);
       };
     } catch (RuntimeException refusal) {
-      log.info("{} is refused: {}", method, refusal.getMessage());
+      log.info("{} rejected: {}", method, refusal.getMessage());
       return Optional.of(NODES.objectNode().put("Err", String.valueOf(refusal.getMessage())));
     }
   }
@@ -73,8 +73,8 @@ final class NetworkDriver {
   private ObjectNode createNetwork(JsonNode call) {
     String id = call.path("Options").path(OPTIONS).path(EngineCopy.NETWORK).asText();
     if (id.isEmpty()) {
-      throw new IllegalArgumentException("the driver " + EngineCopy.DRIVER + " brings containers onto networks of the "
-          + "cluster and makes none itself: create one with the driver overlay on a manager");
+      throw new IllegalArgumentException("the driver " + EngineCopy.DRIVER + " only attaches containers to cluster networks and "
+          + "cannot create networks: create one with the driver overlay on a manager");
     }
     manualContainers.addNetwork(call.path("NetworkID").asText(), new ClusterNetwork(id, endpoints.networkName(id)));
     return NODES.objectNode();
@@ -153,7 +153,7 @@ final class NetworkDriver {
     /** The hardware address that the interface has already. All nodes derive it from the IP address in the same way. */
     private static String hardware(String address) {
       long bits = IpAddress.parse(address.substring(0, address.indexOf('/')))
-          .orElseThrow(() -> new IllegalArgumentException("\"" + address + "\" is no address")).ipv4Bits();
+          .orElseThrow(() -> new IllegalArgumentException("\"" + address + "\" is not an address")).ipv4Bits();
       return "02:42:" + HexFormat.ofDelimiter(":").formatHex(new byte[] {
           (byte) (bits >> 24), (byte) (bits >> 16), (byte) (bits >> 8), (byte) bits});
     }

@@ -79,7 +79,7 @@ public final class NetworkPlugin implements AutoCloseable {
     try {
       return new NetworkPlugin(folder, networks, engine);
     } catch (IOException failure) {
-      throw new IllegalStateException("the Engine cannot be given the cluster's networks: " + failure.getMessage(), failure);
+      throw new IllegalStateException("cannot start the network plugin for the Engine: " + failure.getMessage(), failure);
     }
   }
 
@@ -235,7 +235,7 @@ public final class NetworkPlugin implements AutoCloseable {
         return true;
       } catch (RuntimeException refusal) {
         if (last) {
-          log.warn("container {} cannot be restarted as its restart policy asks: {}", container, refusal.getMessage());
+          log.warn("cannot restart container {} as its restart policy requires: {}", container, refusal.getMessage());
         }
         return false;
       }

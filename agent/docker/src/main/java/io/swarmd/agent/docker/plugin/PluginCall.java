@@ -28,7 +28,7 @@ public final class PluginCall {
     try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
       Channels.newOutputStream(channel).write(request);
       HttpMessages.Message response = HttpMessages.responses(Channels.newInputStream(channel)).next()
-          .orElseThrow(() -> new IOException("it hung up without an answer"));
+          .orElseThrow(() -> new IOException("it closed the connection without a response"));
       return new Response(response.status(), ByteString.copyFrom(response.body()));
     }
   }

@@ -72,7 +72,7 @@ final class PluginSocket implements AutoCloseable {
       listener.bind(UnixDomainSocketAddress.of(path), MAX_CONNECTIONS);
     } catch (IOException failure) {
       listener.close();
-      throw new IOException("the socket " + path + " cannot be made: " + failure.getMessage(), failure);
+      throw new IOException("the socket " + path + " cannot be created: " + failure.getMessage(), failure);
     }
     PluginSocket socket = new PluginSocket(path, standby, listener, calls);
     Thread.ofVirtual().name("plugin").start(socket::accept);
@@ -92,7 +92,7 @@ final class PluginSocket implements AutoCloseable {
       } catch (ClosedChannelException closed) {
         return;
       } catch (IOException failure) {
-        log.warn("an Engine's call did not get through: {}", failure.getMessage());
+        log.warn("cannot accept a connection from the Engine: {}", failure.getMessage());
         LockSupport.parkNanos(PAUSE.toNanos());
       }
     }
@@ -112,7 +112,7 @@ final class PluginSocket implements AutoCloseable {
       }
     } catch (IOException failure) {
       if (listener.isOpen()) {
-        log.warn("a connection from an Engine is ended: {}", failure.getMessage());
+        log.warn("closing a connection from the Engine: {}", failure.getMessage());
       }
     } finally {
       end(channel);
@@ -128,7 +128,7 @@ final class PluginSocket implements AutoCloseable {
     try {
       connection.close();
     } catch (IOException gone) {
-      log.debug("a connection from an Engine had ended", gone);
+      log.debug("a connection from the Engine was already closed", gone);
     }
   }
 

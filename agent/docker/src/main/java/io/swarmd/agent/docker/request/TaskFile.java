@@ -57,7 +57,7 @@ public record TaskFile(Kind kind, String id, String path, int uid, int gid, int 
 
   private static int number(String id, String file) {
     if (!id.isEmpty() && !NUMBER.matcher(id).matches()) {
-      throw new IllegalArgumentException("the owner \"" + id + "\" of file " + file + " is no number");
+      throw new IllegalArgumentException("the owner \"" + id + "\" of file " + file + " is not a number");
     }
     return id.isEmpty() ? 0 : Integer.parseInt(id);
   }

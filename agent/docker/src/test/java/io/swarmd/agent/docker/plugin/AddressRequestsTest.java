@@ -20,7 +20,7 @@ class AddressRequestsTest {
 
   private String answer(Status... refusals) {
     Iterator<Status> next = List.of(refusals).iterator();
-    return AddressRequests.await(network, "a manager to answer", never, () -> next.hasNext()
+    return AddressRequests.await(network, "a manager to respond", never, () -> next.hasNext()
         ? CompletableFuture.failedFuture(next.next().asRuntimeException()) : CompletableFuture.completedFuture("task"));
   }
 
@@ -29,7 +29,7 @@ class AddressRequestsTest {
     assertThat(answer(Status.UNAVAILABLE.withDescription("this node has no session with a manager, try again")))
         .isEqualTo("task");
     Iterator<Boolean> known = List.of(false, true).iterator();
-    assertThat(AddressRequests.await(network, "a manager to answer", never, () -> {
+    assertThat(AddressRequests.await(network, "a manager to respond", never, () -> {
       if (!known.next()) {
         throw new TemporaryFailure("this node has no connection to the managers yet");
       }

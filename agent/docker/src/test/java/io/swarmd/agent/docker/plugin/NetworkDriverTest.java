@@ -226,7 +226,7 @@ class NetworkDriverTest {
 
   @Test
   void whatCannotBeIsToldInWords() {
-    assertThat(create("e1", "task2", "n1").path("Err").asText()).isEqualTo("task task2 is not one of this node");
+    assertThat(create("e1", "task2", "n1").path("Err").asText()).isEqualTo("task task2 is not on this node");
     assertThat(create("e1", "task1", "n2").path("Err").asText())
         .isEqualTo("task task1 has no address in this network");
     assertThat(join("e9", NAMESPACE).path("Err").asText()).isEqualTo("there is no endpoint e9");

@@ -299,7 +299,7 @@ class TaskContainerTest {
     assertRefused(spec -> spec.getPullOptionsBuilder().setRegistryAuth("geheim"),
         "pull_options.registry_auth is not the base64 form of a JSON object");
     assertRefused(spec -> spec.addSecretsBuilder().setSecretId("s").getFileBuilder().setName("key").setUid("root"),
-        "the owner \"root\" of file key is no number");
+        "the owner \"root\" of file key is not a number");
   }
 
   private static void assertRefused(Consumer<ContainerSpec.Builder> change, String text) {

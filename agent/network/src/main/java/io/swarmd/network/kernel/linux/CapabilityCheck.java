@@ -33,7 +33,7 @@ final class CapabilityCheck {
 
   static KernelCapabilities ofThisMachine() {
     if (!System.getProperty("os.name").equals("Linux")) {
-      return new KernelCapabilities(List.of("networks between nodes take Linux"));
+      return new KernelCapabilities(List.of("networks between nodes require Linux"));
     }
     CapabilityCheck trial = new CapabilityCheck();
     try (LinuxNamespace namespace = NamedNamespaces.createNameless(Map.of())) {
@@ -65,7 +65,7 @@ final class CapabilityCheck {
 
   private static String message(String part, KernelRefusal refusal) {
     return switch (refusal.errno()) {
-      case Errno.EPERM, Errno.EACCES -> "this process may not make " + part + ": run swarmd as root";
+      case Errno.EPERM, Errno.EACCES -> "this process may not create " + part + ": run swarmd as root";
       case Errno.EOPNOTSUPP, Errno.EPROTONOSUPPORT -> "the kernel has no " + part;
       default -> refusal.getMessage();
     };

@@ -152,7 +152,7 @@ final class Connections {
   static void forget(NetlinkSocket socket, List<Tracked> connections) {
     for (Answer answer : socket.send(connections.stream().map(Tracked::deletion).toList())) {
       if (answer.errno() != 0 && answer.errno() != Errno.ENOENT) {
-        throw Errno.refusal("forget a connection", answer.errno(), answer.reason());
+        throw Errno.refusal("delete a conntrack entry", answer.errno(), answer.reason());
       }
     }
   }

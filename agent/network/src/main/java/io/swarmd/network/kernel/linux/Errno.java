@@ -30,7 +30,7 @@ final class Errno {
    */
   static KernelRefusal refusal(String tried, int errno, String reason) {
     String words = SystemCalls.words(errno) + (reason.isEmpty() ? "" : " (" + reason + ")");
-    String rights = errno == EPERM ? "; this takes the rights of root" : "";
+    String rights = errno == EPERM ? "; this requires root" : "";
     return new KernelRefusal("cannot " + tried + ": " + words + rights, errno);
   }
 

@@ -134,7 +134,7 @@ final class FilterMaps {
     int[] found = new int[1];
     Exchange.Answer answer = socket.get(new Message(GET_GENERATION, Message.ACKNOWLEDGE).bytes(0, 0, 0, 0),
         data -> found[0] = ByteBuffer.wrap(new Attributes(data.body(), Integer.BYTES).raw(GENERATION)).getInt());
-    Errno.check(-answer.errno(), "ask for changes of packet rules");
+    Errno.check(-answer.errno(), "query packet rule changes");
     return found[0];
   }
 }

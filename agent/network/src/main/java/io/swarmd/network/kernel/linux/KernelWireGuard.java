@@ -71,7 +71,7 @@ final class KernelWireGuard implements WireGuard {
   /** Creates an interface in another namespace. Its UDP socket belongs to the namespace from which the request comes. */
   private static void create(LinuxNamespace own, LinuxNamespace inside, String link) {
     check(own.withLinks((ownLinks, ownFile) -> inside.withLinks((links, file) -> ownLinks.get(
-        NewLinks.message(KIND, link, data -> { }).attribute(NewLinks.IFLA_NET_NS_FD, file), data -> { }))), "make", link);
+        NewLinks.message(KIND, link, data -> { }).attribute(NewLinks.IFLA_NET_NS_FD, file), data -> { }))), "create", link);
   }
 
   private TunnelDevice start(LinuxNamespace own, LinuxNamespace inside, String link, int port) {

@@ -43,7 +43,7 @@ final class LinkTargets {
     Message question = new Message(GET_NUMBER, Message.ACKNOWLEDGE).bytes(Family.ANY, 0, 0, 0).attribute(NETNSA_FD, namespace);
     Answer answer = socket.get(question, data -> number[0] = new Attributes(data.body(), HEADER_BYTES).integer(NETNSA_NSID));
     if (answer.errno() != 0) {
-      throw Errno.refusal("ask where interfaces lead to", answer.errno(), answer.reason());
+      throw Errno.refusal("query the peer namespaces of interfaces", answer.errno(), answer.reason());
     }
     return number[0] == NOT_ASSIGNED ? NOWHERE : number[0];
   }

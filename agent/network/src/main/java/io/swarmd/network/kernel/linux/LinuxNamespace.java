@@ -277,7 +277,7 @@ final class LinuxNamespace implements NetworkNamespace {
   @Override
   public void setWhereKnown(Map<String, String> settings) {
     List<String> unknown = inside(() -> Settings.writeKnown(settings));
-    unknown.forEach(refusal -> log.debug("left as it is in {}: {}", path(), refusal));
+    unknown.forEach(refusal -> log.debug("setting skipped in {}: {}", path(), refusal));
   }
 
   @Override

@@ -44,7 +44,7 @@ final class LostConnections {
     try (NetlinkSocket sockets = namespace.inside(() -> new NetlinkSocket(NetlinkSocket.SOCKETS))) {
       ProgramSockets.close(sockets, meant);
     } catch (KernelRefusal unable) {
-      log.debug("programs are not told that their connections have ended: {}", unable.getMessage());
+      log.debug("cannot notify programs of their closed connections: {}", unable.getMessage());
     }
   }
 

@@ -27,7 +27,7 @@ final class NamedNamespaces {
 
   static Path file(String name) {
     if (!name.matches("[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}")) {
-      throw new IllegalArgumentException("\"" + name + "\" is no name for a network namespace");
+      throw new IllegalArgumentException("\"" + name + "\" is not a valid network namespace name");
     }
     return FOLDER.resolve(name);
   }
@@ -77,10 +77,10 @@ final class NamedNamespaces {
       Files.createFile(file);
     } catch (FileAlreadyExistsException there) {
       if (isNamespace(file)) {
-        throw refusal("make the network namespace " + name, there);
+        throw refusal("create the network namespace " + name, there);
       }
     } catch (IOException failed) {
-      throw refusal("make the network namespace " + name, failed);
+      throw refusal("create the network namespace " + name, failed);
     }
     try {
       Errno.check(SystemCalls.mount(nameless.path().toString(), file.toString(), BIND),

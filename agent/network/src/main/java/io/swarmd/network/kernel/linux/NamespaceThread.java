@@ -33,7 +33,7 @@ final class NamespaceThread {
   /** Runs work in a new namespace, which disappears afterwards unless the work keeps it. */
   static <T> T ofNew(Supplier<T> work) {
     return onNewThread(() -> {
-      Errno.check(SystemCalls.enterNewNetwork(), "make a network namespace");
+      Errno.check(SystemCalls.enterNewNetwork(), "create a network namespace");
       return work.get();
     });
   }

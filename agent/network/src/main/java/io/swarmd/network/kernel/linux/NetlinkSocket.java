@@ -123,7 +123,7 @@ final class NetlinkSocket implements AutoCloseable {
         return List.of();
       }
       if (answer.errno() != Errno.EINTR) {
-        throw Errno.refusal("read what the kernel's network holds", answer.errno(), answer.reason());
+        throw Errno.refusal("read the kernel's network state", answer.errno(), answer.reason());
       }
     }
   }

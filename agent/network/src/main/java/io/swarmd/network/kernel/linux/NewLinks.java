@@ -66,7 +66,7 @@ final class NewLinks {
 
   private static Void check(Exchange.Answer answer, String description) {
     if (answer.errno() != 0) {
-      throw Errno.refusal("make " + description, answer.errno(), answer.reason());
+      throw Errno.refusal("create " + description, answer.errno(), answer.reason());
     }
     return null;
   }

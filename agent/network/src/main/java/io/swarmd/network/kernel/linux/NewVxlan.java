@@ -32,7 +32,7 @@ final class NewVxlan {
     if (present.isPresent()) {
       check(there.get(Links.deletion(vxlan.name()), data -> { }), "replace", vxlan);
     }
-    check(here.get(message(vxlan, namespaceThere), data -> { }), "make", vxlan);
+    check(here.get(message(vxlan, namespaceThere), data -> { }), "create", vxlan);
     return true;
   }
 

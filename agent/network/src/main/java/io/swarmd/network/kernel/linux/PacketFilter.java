@@ -235,7 +235,7 @@ interface PacketFilter {
         }
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         int result = process.onExit().join().exitValue();
-        return new Outcome(output, result == 0 ? "" : "nft ends with " + result + ": " + Files.readString(errors));
+        return new Outcome(output, result == 0 ? "" : "nft exited with " + result + ": " + Files.readString(errors));
       } finally {
         Files.deleteIfExists(errors);
       }

@@ -20,7 +20,7 @@ final class Settings {
   private static Path file(String setting) {
     Path file = FOLDER.resolve(setting).normalize();
     if (!file.startsWith(FOLDER)) {
-      throw new IllegalArgumentException("\"" + setting + "\" is no setting of the network");
+      throw new IllegalArgumentException("\"" + setting + "\" is not a network setting");
     }
     return file;
   }

@@ -134,7 +134,7 @@ record WireGuardGo(Path program) implements WireGuard {
     long start = System.nanoTime();
     while (!hasEnded(process)) {
       if (System.nanoTime() - start > END_NANOS) {
-        throw new KernelRefusal(NAME + " with process id " + process.pid() + " does not end", 0);
+        throw new KernelRefusal(NAME + " with process id " + process.pid() + " does not exit", 0);
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
     }

@@ -209,19 +209,19 @@ final class WireGuardGoTunnel implements TunnelDevice {
         await(selector);
         int length = channel.read(ByteBuffer.wrap(part));
         if (length < 0) {
-          throw new IOException("it ended before it answered");
+          throw new IOException("it exited before responding");
         }
         answer.append(new String(part, 0, length, StandardCharsets.US_ASCII));
       }
       return answer.toString().strip().lines().toList();
     } catch (IOException failed) {
-      throw new KernelRefusal("wireguard-go does not answer, so encrypted networks have no traffic: " + failed.getMessage(), 0);
+      throw new KernelRefusal("wireguard-go does not respond, so encrypted networks have no traffic: " + failed.getMessage(), 0);
     }
   }
 
   private static void await(Selector selector) throws IOException {
     if (selector.select(ANSWER_MILLIS) == 0) {
-      throw new IOException("no answer in " + ANSWER_MILLIS / 1000 + " s");
+      throw new IOException("no response in " + ANSWER_MILLIS / 1000 + " s");
     }
     selector.selectedKeys().clear();
   }

@@ -32,7 +32,7 @@ public final class WireGuards {
     KernelRefusal refusal = kernelMissing.get();
     return switch (refusal.errno()) {
       case Errno.EPERM, Errno.EACCES ->
-          throw new KernelRefusal("this process may not make WireGuard interfaces: run swarmd as root", refusal.errno());
+          throw new KernelRefusal("this process may not create WireGuard interfaces: run swarmd as root", refusal.errno());
       case Errno.EOPNOTSUPP, Errno.ENOENT -> program.orElseThrow(() -> new KernelRefusal("the kernel has no WireGuard (it came "
           + "with Linux 5.6, and is off in FIPS mode), and wireguard-go is not installed: apt-get install wireguard-go",
           refusal.errno()));

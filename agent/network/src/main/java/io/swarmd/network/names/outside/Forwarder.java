@@ -131,7 +131,7 @@ public final class Forwarder implements Upstream {
         }
       } catch (IOException silent) {
         timedOutAt.put(address, environment.monotonicNanos());
-        LOG.debug("the name server {} does not answer: {}", address, silent.toString());
+        LOG.debug("the name server {} does not respond: {}", address, silent.toString());
       }
     }
     return Optional.empty();

@@ -42,7 +42,7 @@ class AbilitiesTest {
         "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), AbilitiesTest.class.getName())
         .redirectErrorStream(true).start();
     String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    String reason = "this process may not make network namespaces: run swarmd as root";
+    String reason = "this process may not create network namespaces: run swarmd as root";
     assertThat(printed).contains(new KernelCapabilities(List.of(reason)).toString());
   }
 }

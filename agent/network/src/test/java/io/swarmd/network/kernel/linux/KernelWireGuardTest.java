@@ -156,12 +156,12 @@ class KernelWireGuardTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
-      "CREATE      | 95 | cannot make the WireGuard interface wg0: Operation not supported",
-      "CREATE      | 1  | cannot make the WireGuard interface wg0: Operation not permitted; this takes the rights of root",
+      "CREATE      | 95 | cannot create the WireGuard interface wg0: Operation not supported",
+      "CREATE      | 1  | cannot create the WireGuard interface wg0: Operation not permitted; this requires root",
       "FIND_FAMILY | 2  | cannot talk to the kernel's WireGuard: No such file or directory",
       "BRING_UP    | 98 | UDP port 51820 of this node is in use, and encrypted networks need it: stop the program that has it",
       "CHANGE      | 98 | UDP port 51820 of this node is in use, and encrypted networks need it: stop the program that has it",
-      "CHANGE      | 1  | cannot set the port of the WireGuard interface wg0: Operation not permitted; this takes the rights"})
+      "CHANGE      | 1  | cannot set the port of the WireGuard interface wg0: Operation not permitted; this requires root"})
   void aRefusalIsExplainedAndLeavesNothing(Step step, int errno, String message) {
     int sockets = kernel.openSockets;
     kernel.refusals.put(step, errno);

@@ -58,7 +58,7 @@ class VxlanTest {
       node.addVxlan(new Vxlan("vx0", 4097, 4789, local, 1450), network);
       assertThatThrownBy(() -> node.addVxlan(new Vxlan("vx1", 4097, 4789, local, 1450), network))
           .isInstanceOf(KernelRefusal.class)
-          .hasMessageStartingWith("cannot make the VXLAN interface vx1: File exists (number 4097 on port 4789");
+          .hasMessageStartingWith("cannot create the VXLAN interface vx1: File exists (number 4097 on port 4789");
     }
   }
 }

@@ -182,7 +182,7 @@ class WireGuardGoTest {
       before = device.publicKey();
       one.tunnels().change(List.of(up(LINK)), List.of());
       Waits.await().untilAsserted(() -> assertThatThrownBy(device::peers).isInstanceOf(KernelRefusal.class)
-          .hasMessageStartingWith("wireguard-go does not answer, so encrypted networks have no traffic: "));
+          .hasMessageStartingWith("wireguard-go does not respond, so encrypted networks have no traffic: "));
     }
     try (TunnelDevice device = open(one)) {
       assertThat(device.publicKey()).isNotEqualTo(before);

@@ -31,6 +31,6 @@ class WireGuardsTest {
         "the kernel has no WireGuard (it came with Linux 5.6, and is off in FIPS mode), and wireguard-go is not installed: "
             + "apt-get install wireguard-go");
     assertThatThrownBy(() -> WireGuards.choose(refusal(Errno.EPERM), PROGRAM))
-        .hasMessage("this process may not make WireGuard interfaces: run swarmd as root");
+        .hasMessage("this process may not create WireGuard interfaces: run swarmd as root");
   }
 }

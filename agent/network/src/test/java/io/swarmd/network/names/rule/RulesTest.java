@@ -177,7 +177,7 @@ class RulesTest {
       "idle.1.eee, idle, '', idle, 10.0.1.99",
       "idle.1.eee, idle, '', idle.front, 10.0.1.99",
       "idle.1.eee, idle, '', one, 10.0.1.4",
-      "idle.1.eee, idle, '', tasks.idle, Nobody[]",
+      "idle.1.eee, idle, '', tasks.idle, NoTasks[]",
       "one.1, one, '', one, 10.0.1.4",
       "one.1, one, shop, one, 10.0.1.99",
       "one.1, one, shop, alias, 10.0.1.99",

@@ -79,6 +79,6 @@ record RequestedRoot(ByteString certificate, ByteString key, long forceRotate, L
 
   @Override
   public String toString() {
-    return "root wish, force_rotate " + forceRotate;
+    return "requested root, force_rotate " + forceRotate;
   }
 }
