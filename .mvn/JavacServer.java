@@ -19,7 +19,7 @@ final class JavacServer {
     Path place = Path.of(arguments[0]);
     ProcessHandle.of(Long.parseLong(arguments[1])).orElseThrow().onExit().thenRun(() -> end(place));
     while (true) {
-      // The pipe ends whenever no script has it open.
+      // The pipe reaches EOF whenever no script has it open.
       try (BufferedReader requests = Files.newBufferedReader(place.resolve("requests"))) {
         requests.lines().map(line -> line.split(" ", 2))
             .forEach(request -> Thread.ofPlatform().start(() -> compile(place, request[0], request[1])));
@@ -36,7 +36,7 @@ final class JavacServer {
         Files.move(Files.writeString(place.resolve(caller + ".new"), status + "\n"), place.resolve(caller + ".status"));
       }
     } catch (IOException failure) {
-      // The scripts notice the end, and compile by themselves.
+      // The scripts detect the exit and run javac themselves.
       end(place);
     }
   }

@@ -35,7 +35,7 @@ final class WebProxy {
     }
   }
 
-  /** Passes on each piece at once, as the page gets its updates in a stream. Then closes the receiver. */
+  /** Forwards each chunk at once, as the page's updates are streamed. Then closes the receiver. */
   private static void copy(InputStream from, OutputStream to) {
     byte[] piece = new byte[8192];
     try (to) {

@@ -4,7 +4,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts its callers. The page of the example asks for the number by the name of this service. */
+/** Counts requests. The example's page fetches the count using this service's name. */
 final class Counter {
 
   private static final int PORT = 7000;

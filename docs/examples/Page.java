@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executors;
 
 /**
- * A page that says which task answers, who called, and the number of the call. {@code TASK} is the task's own name, and
- * {@code COUNTER} the address of the service that counts.
+ * A page that shows the responding task, the caller, and the request number. {@code TASK} is the task's own name, and {@code
+ * COUNTER} the address of the counter service.
  */
 final class Page {
 
@@ -31,7 +31,7 @@ final class Page {
       call.getResponseBody().write(text);
       call.close();
     });
-    // Calls under way are answered when the task is asked to end.
+    // Finish in-flight requests when the task is stopped.
     Runtime.getRuntime().addShutdownHook(new Thread(() -> server.stop(GRACE_SECONDS)));
     server.start();
   }

@@ -28,14 +28,13 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Copies the libraries that programs name, without unused packages, names of local variables, and native code. The code for this
- * platform lies beside them, so that it need not be unpacked at each start. To be run as
- * {@code java Libraries.java PROGRAM.jar... TO}.
+ * Copies the programs' libraries without unused packages, local variable names and native code. Native code for this platform is
+ * stored next to them, so that it need not be unpacked at each start. Run it as {@code java Libraries.java PROGRAM.jar... TO}.
  */
 final class Libraries {
 
   private static final Pattern NATIVE = Pattern.compile(".*\\.(so|dll|jnilib|dylib|a)");
-  /** As the libraries write it. Netty's own, in the library of Ratis, are for a transport that nobody uses here. */
+  /** This platform, as the libraries name it. Netty's native libraries in Ratis are for an unused transport. */
   private static final Pattern HERE = Pattern.compile(switch (System.getProperty("os.arch")) {
     case "amd64" -> ".*linux(64|-x86[-_]64|/amd64)[./].*";
     case "aarch64" -> ".*linux[-/]aarch_?64[./].*";
@@ -108,7 +107,7 @@ final class Libraries {
     }
   }
 
-  /** Keeps the compiler's stack maps: to compute new ones would need classes that libraries only name. */
+  /** Keeps the compiler's stack maps: recomputing them would need classes that are referenced but absent. */
   private static byte[] strip(ClassModel type) {
     return CLASSES.transformClass(type, ClassTransform.transformingMethods((method, part) -> {
       if (part instanceof CodeModel code) {

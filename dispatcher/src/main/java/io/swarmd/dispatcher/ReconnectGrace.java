@@ -48,7 +48,7 @@ record ReconnectGrace(ManagerGroup group, boolean seamless) {
     return left.compareTo(least) < 0 ? least : left;
   }
 
-  /** The managers that do not answer this leader in Raft. */
+  /** The managers that do not respond to this leader in Raft. */
   List<String> silentManagers() {
     return group.members().stream().filter(member -> !member.reachable()).map(Member::nodeId).toList();
   }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What nodes are told of cluster volumes, and what they report. */
+/** Cluster volume assignments to nodes, and their reports. */
 class VolumeAssignmentsTest {
 
   private final DispatcherFixture fixture =

@@ -66,7 +66,7 @@ public interface AuditReporter {
         : text.substring(0, text.offsetByCodePoints(0, LONGEST_TEXT - 3)) + "...";
   }
 
-  /** Has a few calls under way for each action, and counts what comes meanwhile. So a flood of refusals hides no login. */
+  /** Keeps a few calls in flight per action, and only counts further events. So a flood of rejections hides no login. */
   final class Calling implements AuditReporter {
 
     private static final int MOST_UNDER_WAY = 16;

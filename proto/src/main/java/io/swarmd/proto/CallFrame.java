@@ -45,7 +45,7 @@ public record CallFrame(Kind kind, byte[] content) {
         : Status.fromCodeValue(content[0]).withDescription(new String(content, 1, content.length - 1, StandardCharsets.UTF_8));
   }
 
-  /** @throws io.grpc.StatusRuntimeException when the frame is malformed, or longer than {@code most} bytes */
+  /** @throws io.grpc.StatusRuntimeException when the frame is malformed or exceeds the size limit */
   public static CallFrame read(InputStream in, int most) throws IOException {
     DataInputStream data = new DataInputStream(in);
     int kind = data.readUnsignedByte();

@@ -21,7 +21,7 @@ class RatisThreadsTest {
 
   private final List<Throwable> printed = new CopyOnWriteArrayList<>();
 
-  /** Gets what Java would print of the threads that are made within it. */
+  /** Captures the uncaught exceptions of threads created within it. */
   private final ThreadGroup program = new ThreadGroup("program") {
     @Override
     public void uncaughtException(Thread thread, Throwable failure) {

@@ -20,7 +20,7 @@ class ReadTest {
 
   @TempDir Path root;
 
-  /** Ratis asks only once per index, and accepts a refusal as an answer. */
+  /** Ratis checks only once per index, and counts a rejection as a response. */
   @Test
   void onceItsLeaseIsOverALeaderAsksItsFollowersEachTime() throws Exception {
     try (TestCluster cluster = new TestCluster(root).start(1);

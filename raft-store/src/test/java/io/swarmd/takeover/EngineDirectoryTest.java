@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Directories that are not a manager's: each refusal names what it is, and which one to give. */
+/** Directories that are not a manager's: each error names what it is, and which one to give. */
 @Tag("takeover-7")
 class EngineDirectoryTest {
 

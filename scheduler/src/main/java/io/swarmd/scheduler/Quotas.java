@@ -28,13 +28,13 @@ import java.util.Set;
  */
 final class Quotas {
 
-  /** Held tasks that need the same and have the same error. */
+  /** Held tasks with equal requirements and the same error. */
   private record Kind(QuotaUse need, String error) {}
 
   private static final class Account {
     private final Team team;
     private QuotaUse used = QuotaUse.NONE;
-    /** Ids of tasks, in the order in which they came. */
+    /** Task ids in arrival order. */
     private final Map<Kind, Set<String>> held = new LinkedHashMap<>();
 
     Account(Team team) {
@@ -69,7 +69,7 @@ final class Quotas {
     view = newer;
   }
 
-  /** Whether the policy or the owner of a service has changed, so that everything must be counted anew. */
+  /** Whether the policy or a service's owner has changed, which requires a full recount. */
   boolean isOutdatedBy(Change<?> change) {
     return Teams.changesPolicy(change) || hasPolicy && Teams.changesOwner(change, view);
   }
@@ -169,8 +169,8 @@ final class Quotas {
   }
 
   /**
-   * Ids of tasks to decide again: as many as there is room for, or else those whose error is outdated. Call it until it returns
-   * none, as room stays free where a task finds no node.
+   * Ids of tasks to reschedule: as many as fit the quota, or else those whose error is outdated. Call until it returns none, as a
+   * task that finds no node leaves its quota unused.
    */
   List<String> release() {
     if (changed.isEmpty() && outdated.isEmpty()) {

@@ -71,7 +71,7 @@ class NetworkPlacementTest {
     return builder.build();
   }
 
-  /** A node whose key is accepted, or refused for the given reason. */
+  /** A node whose key is accepted, or rejected for the given reason. */
   private static Node withWireGuard(String id, String refusal) {
     Node.Builder node = swarmd(id).toBuilder();
     node.getDescriptionBuilder().getEngineBuilder().putLabels("swarmd.network.encrypted", "wireguard");
@@ -109,7 +109,7 @@ class NetworkPlacementTest {
     assertThat(nodesOf("web")).containsExactly("s1");
   }
 
-  /** The write of the placement fails, as the managers have refused the key meanwhile. */
+  /** The placement write fails, as the managers have rejected the key meanwhile. */
   @Test
   void aTaskIsNotPlacedWhereTheKeyWasJustRefused() {
     cluster.put(Table.NODE, withWireGuard("s1", ""));

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** Standard output of the real process takes nothing. */
+/** Writes to the real process's standard output fail. */
 class LostOutputTest {
 
   private final ProcessBuilder version = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),

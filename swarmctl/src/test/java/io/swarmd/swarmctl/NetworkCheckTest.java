@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What {@code swarmctl network check} asks of nodes, and how it shows their answers. */
+/** The requests of {@code swarmctl network check}, and how it shows the nodes' responses. */
 @Timeout(TEST_SECONDS)
 class NetworkCheckTest {
 
@@ -39,9 +39,9 @@ class NetworkCheckTest {
   private static final class PlayedNodes extends TaskConnectionsGrpc.TaskConnectionsImplBase {
 
     private final Map<String, OpenConnection> asked = new ConcurrentHashMap<>();
-    /** Answers by target task. */
+    /** Responses by target task. */
     private final Map<String, ProbeAnswer> answers = new TreeMap<>();
-    /** Refusals by sending task. */
+    /** Rejections by sending task. */
     private final Map<String, Status> refusals = new TreeMap<>();
 
     @Override

@@ -20,10 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What the makers of widely used programs write into their Compose files, in small: all of it is deployed as it stands. Other
- * tests have each attribute alone.
- */
+/** Reduced versions of popular projects' Compose files, which must deploy unchanged. Other tests cover each attribute alone. */
 @Tag("compose-files-50")
 class RealComposeFilesTest {
 

@@ -57,7 +57,7 @@ class StackCommandsTest {
     assertThat(more).startsWith(file + ":5: services.web.hostname must be a string");
   }
 
-  /** Makes a stack as {@code docker stack deploy} does, beside a service of none. */
+  /** Creates a stack as {@code docker stack deploy} does, plus a service outside any stack. */
   private void shop() {
     Map<String, String> labels = Map.of("com.docker.stack.namespace", "shop");
     for (String name : new String[] {"shop_web", "shop_db", "alone"}) {

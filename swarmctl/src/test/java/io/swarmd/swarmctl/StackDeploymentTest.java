@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Deploying Compose files: the same objects as {@code docker stack deploy} makes, and what that refuses or drops. */
+/** Deploying Compose files: the same objects as {@code docker stack deploy} creates, and the attributes it rejects or drops. */
 class StackDeploymentTest {
 
   /** A file with the specs that a manager had after {@code docker stack deploy} 28.2 of it. */

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a deploy makes of the files and folders that services mount from the project's folder. */
+/** How a deploy handles files and directories that services mount from the project directory. */
 class StackFilesTest {
 
   private static final String[] FROM_A_LAPTOP = {"-H", "tcp://manager.test:2376"};

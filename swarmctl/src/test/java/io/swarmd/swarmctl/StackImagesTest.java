@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Which images the services of a stack get: those of registries, or those that are built for them. */
 class StackImagesTest {
 
-  /** The id of the built image is made of the file {@code source}. */
+  /** The id of the built image is derived from the file {@code source}. */
   private static final String DOCKER = """
       #!/bin/sh
       cd "$(dirname "$0")"

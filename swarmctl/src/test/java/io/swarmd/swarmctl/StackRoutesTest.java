@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The label that a deploy makes of the routes of a Compose file. */
+/** The label that a deploy derives from the routes of a Compose file. */
 class StackRoutesTest {
 
   private final CommandLineFixture line = new CommandLineFixture();

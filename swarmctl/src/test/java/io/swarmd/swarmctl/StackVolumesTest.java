@@ -127,7 +127,7 @@ class StackVolumesTest {
         .findFirst().orElseThrow().getSpec();
   }
 
-  /** Has the service run on w1, as an earlier release made it. */
+  /** Runs the service on w1, as created by an earlier release. */
   private void runs(String service) throws IOException {
     answer.setNoHomes("m2 is older");
     assertThat(deploy(service)).isZero();

@@ -19,7 +19,7 @@ import java.util.Queue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What the command line says about sticky slots (docs/reference/control/swarmctl.md, 18.1 and 18.2). */
+/** The CLI output for sticky slots (docs/reference/control/swarmctl.md, 18.1 and 18.2). */
 class StickySlotsTest {
 
   private static final String WAITS = "waits for a, which has its data: it is down";
@@ -58,7 +58,7 @@ class StickySlotsTest {
     line.control.tasks.add(task.build());
   }
 
-  /** One step follows each look of the command. The first look comes before the drain. */
+  /** Runs one step after each poll of the command. The first poll precedes the drain. */
   private void afterLooks(Runnable... steps) {
     Queue<Runnable> next = new ArrayDeque<>(List.of(steps));
     line.control.onListNodes = () -> {

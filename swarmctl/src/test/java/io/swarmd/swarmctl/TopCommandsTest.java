@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How {@code service top} and {@code node top} show figures, and the lack of them. */
+/** How {@code service top} and {@code node top} show present and missing metrics. */
 class TopCommandsTest {
 
   private static final String WHY =

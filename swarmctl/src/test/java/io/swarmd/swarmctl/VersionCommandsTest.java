@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A service that was updated, whose update failed, and that was then brought back. */
+/** A service whose update failed and was rolled back. */
 class VersionCommandsTest {
 
   private final CommandLineFixture line = new CommandLineFixture();

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** From a call to a real manager to the line that a reader gets. */
+/** End to end, from a call to a real manager to the audit entry. */
 @Tag("longer")
 class AuditedManagerTest {
 

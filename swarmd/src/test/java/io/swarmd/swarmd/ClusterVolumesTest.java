@@ -73,7 +73,7 @@ class ClusterVolumesTest {
     swarm.start(name, all.toArray(String[]::new));
   }
 
-  /** What is still mounted would keep the folder from being deleted. */
+  /** What is still mounted would keep the directory from being deleted. */
   @AfterEach
   void stop() throws IOException {
     control().listVolumes(ListVolumesRequest.getDefaultInstance()).getVolumesList().forEach(volume ->

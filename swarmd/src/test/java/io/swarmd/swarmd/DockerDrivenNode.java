@@ -35,7 +35,7 @@ final class DockerDrivenNode implements AutoCloseable {
       return out.strip();
     }
 
-    /** The reason that a refused command printed. */
+    /** The error that a rejected command printed. */
     String refusal() {
       if (exitCode == 0) {
         throw new IllegalStateException("not refused: " + out);
@@ -108,8 +108,8 @@ final class DockerDrivenNode implements AutoCloseable {
   }
 
   /**
-   * Runs a command that begins with these words. docker reads an object and then updates it. It gives up if the leader has
-   * written a status in between, so the command is then given again, as its user would do.
+   * Runs a command with this prefix. docker reads an object and then updates it, and fails if the leader has written a status in
+   * between. The command is then retried, as a user would do.
    */
   static CommandResult run(List<String> first, String input, String... words) {
     CommandResult said = runOnce(first, input, words);

@@ -95,7 +95,7 @@ class DockerNodeStartsAgainTest {
     }
   }
 
-  /** The command is refused, and must not stop the running manager. */
+  /** The command is rejected, and must not stop the running manager. */
   @Test
   void aManagerIsBackAfterAWrongCommand() {
     assertThat(manager.docker("swarm", "init", "--force-new-cluster", "--advertise-addr", "127.0.0.1", "--listen-addr",

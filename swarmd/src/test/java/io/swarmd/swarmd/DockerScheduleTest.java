@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Services that rest or are scaled by load, as users of {@code docker} see them. Commands that would wait for tasks end, or the
- * tests do not.
+ * Stopped and autoscaled services, as users of {@code docker} see them. Commands that would wait for tasks must exit, or the
+ * tests hang.
  */
 @Timeout(300)
 @Tag("longer")

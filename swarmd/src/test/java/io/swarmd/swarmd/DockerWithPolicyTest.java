@@ -287,7 +287,7 @@ class DockerWithPolicyTest {
     await().untilAsserted(() -> assertThat(withToken(TOKEN, "ps", tls).refusal()).contains("token ci may not call"));
     assertThat(withToken(TOKEN, "service ls -q", tls).orFail()).isEmpty();
     assertThat(withToken("another", "service ls", tls).refusal()).isEqualTo(REFUSED + "the access policy has no such token");
-    // The port does not even answer HTTP without TLS, as it does for a refused token.
+    // Without TLS the port sends no HTTP response at all, unlike for a rejected token.
     assertThat(withToken(TOKEN, "service ls").refusal()).containsPattern("malformed HTTP response|EOF|reset by peer");
     assertThat(run(List.of("docker", "--config", "/nonexistent", "-H", port, "--tlsverify", "--tlscacert", file("ca.pem")),
         "service ls").refusal()).contains("needs a client certificate, or a token");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup target in a folder of a worker: real sockets, and the real restic. */
+/** A backup target in a directory of a worker: real sockets, and the real restic. */
 @Timeout(180)
 @Tag("longer")
 @Needs("restic")

@@ -67,7 +67,7 @@ class LoginThroughProxyTest {
         DockerDrivenNode.run(List.of("docker", "-H", "unix://" + base + "/api"), "", "swarm", "init", "--listen-addr", address,
             "--advertise-addr", address).orFail();
         swarmctl("--socket", base + "/control", "access", "apply", policy.toString()).orFail();
-        // The port takes clients without a certificate once it has heard of the policy.
+        // The port accepts clients without a certificate once it has received the policy.
         await().atMost(PATIENCE).pollInSameThread().untilAsserted(() ->
             assertThat(swarmctl("login", manager, "--context", "work").text()).contains("Logged in as alice@example.org"));
         assertThat(swarmctl("--context", "work", "node", "ls").orFail()).contains("READY");

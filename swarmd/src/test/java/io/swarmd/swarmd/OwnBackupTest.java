@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real leader asks itself for a backup. */
+/** A real leader requests a backup from itself. */
 @Tag("longer")
 class OwnBackupTest {
 
-  /** After a restore it leads before it serves its socket. Here another socket stands in that place for the first try. */
+  /** After a restore it leads before it serves its socket. Here another socket occupies the path for the first attempt. */
   @Test
   @Timeout(120)
   void leaderWaitsForItsOwnSocket(@TempDir Path base) throws IOException {

@@ -259,7 +259,7 @@ class ReachingTasksTest {
         // The call is ended below.
       }
     });
-    // While the shell becomes the command, the process has no command line.
+    // While the shell execs the command, the process has no command line.
     await().atMost(PATIENCE).until(() -> isRunning(known));
     talk.call.cancel("test", null);
     await().atMost(PATIENCE).until(() -> !isRunning(known));
@@ -341,7 +341,7 @@ class ReachingTasksTest {
     talk.say("before\n");
     talk.hearUntil("before");
     swarm.stop("m1");
-    // The first of these writes meet the election.
+    // The first of these writes overlap with the election.
     await().pollDelay(Duration.ZERO).atMost(PATIENCE).until(() -> writeOfOtherTeam("m2"),
         outcome -> outcome.startsWith("PERMISSION_DENIED"));
     assertThat(swarm.control("m2").listSecrets(ListSecretsRequest.getDefaultInstance()).getSecretsList()).isEmpty();

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
-/** The data of a manager of each release, and its backup, still work. {@code bin/record-release} made them with its program. */
+/** The manager data and backup of each release still work. {@code bin/record-release} created them with that release. */
 @Tag("longer")
 class ReleasedDataTest {
 

@@ -99,7 +99,7 @@ final class SampleEngine implements AutoCloseable {
     }
   }
 
-  /** Closes the connection, as each further answer on it would wait 40 ms for a delayed TCP acknowledgement. */
+  /** Closes the connection, as each further response on it would wait 40 ms for a delayed TCP ACK. */
   private static void answer(HttpExchange call, int status, String json) throws IOException {
     try (call) {
       byte[] body = json.getBytes(StandardCharsets.UTF_8);

@@ -86,7 +86,7 @@ class WebPageOfManagerTest {
     return browser(new KeyManager[0]);
   }
 
-  /** A browser that trusts the authority, and keeps cookies. */
+  /** A browser that trusts the CA and keeps cookies. */
   private HttpClient browser(KeyManager... own) throws Exception {
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);

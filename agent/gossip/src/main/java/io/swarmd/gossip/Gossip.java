@@ -14,7 +14,7 @@ public interface Gossip extends AutoCloseable {
   /** Sets the keys of the cluster. Before the first call, nothing is sent, and received messages cannot be decrypted. */
   void keys(GossipKeys keys);
 
-  /** Sets the addresses of the Docker Engines. The member joins all of them, and retries those that do not answer. */
+  /** Sets the addresses of the Docker Engines. The member joins all of them, and retries unresponsive ones. */
   void engines(Set<IpAddress> addresses);
 
   /**

@@ -11,10 +11,10 @@ import io.swarmd.model.address.IpAddress;
  */
 public record Member(String name, IpAddress address, boolean engine, State state) {
 
-  /** Whether the member answers. */
+  /** Whether the member responds. */
   public enum State {
     ALIVE,
-    /** The member does not answer. It may still run and reach the managers. */
+    /** The member is unresponsive. It may still run and reach the managers. */
     FAILED
   }
 }

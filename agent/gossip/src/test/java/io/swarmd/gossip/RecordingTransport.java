@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Records sent messages and never answers. */
+/** Records sent messages and never responds. */
 public final class RecordingTransport implements Transport {
 
   /** A sent message and its receiver. */

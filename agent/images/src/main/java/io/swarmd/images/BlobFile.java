@@ -28,11 +28,11 @@ final class BlobFile {
   private final Path path;
   private final InstantSource clock;
   private MessageDigest digest = Blob.newDigest();
-  /** How many bytes of the blob are here. */
+  /** Uncompressed bytes received. */
   private long received;
-  /** How many bytes they take in the file. */
+  /** Bytes written to the file. */
   private long written;
-  /** How many bytes of the file readers may have. */
+  /** Bytes of the file that are visible to readers. */
   private long released;
   /** Counts how often the download restarted because the blob was corrupt. */
   private int attempt;
@@ -77,7 +77,7 @@ final class BlobFile {
     } catch (RuntimeException failed) {
       why = Optional.of(new IOException(failed.getMessage(), failed));
     }
-    // Before readers notice, so that the reason is known once the Engine complains.
+    // Before readers notice, so that the reason is known when the Engine reports a failure.
     why.ifPresent(sources::gaveUp);
     synchronized (this) {
       if (isDamaged) {
@@ -172,12 +172,12 @@ final class BlobFile {
     notifyAll();
   }
 
-  /** Opens the blob at an offset; the stream waits for bytes that are yet to come. The caller closes it. */
+  /** Opens the blob at an offset; reads block until data arrives. The caller closes the stream. */
   InputStream open(long offset) throws IOException {
     return CompressedBlobs.decompress(follow(), blob.size(), offset);
   }
 
-  /** Like {@link #open}, but returns the blocks as they came. Waits until the blob has come as far as the offset. */
+  /** Like {@link #open}, but returns the blocks as received. Waits until the download reaches the offset. */
   InputStream openCompressed(long offset) throws IOException {
     InputStream blocks = follow();
     try {

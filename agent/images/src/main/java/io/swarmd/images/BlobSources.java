@@ -15,7 +15,7 @@ public interface BlobSources {
      */
     InputStream read(String digest, long offset) throws IOException;
 
-    /** Reports that more of a blob has come from this node, in plain bytes. */
+    /** Reports uncompressed bytes received from this node. */
     default void delivered(int bytes) {}
   }
 

@@ -52,12 +52,12 @@ public final class CompressedBlobs {
     return offset >= 0 && offset % Block.SIZE == 0;
   }
 
-  /** Older nodes send plain bytes whatever they are asked for. No blob contains its own digest, so that marks blocks. */
+  /** Older nodes always send plain bytes. No blob contains its own digest, so the digest marks compressed blocks. */
   public static InputStream marked(String digest, InputStream blocks) {
     return new SequenceInputStream(new ByteArrayInputStream(marker(digest)), blocks);
   }
 
-  /** Returns whether blocks follow. If not, the answer is left as it was. */
+  /** Returns whether blocks follow. If not, nothing is consumed. */
   static boolean skipMarker(String digest, PushbackInputStream answer) throws IOException {
     byte[] first = answer.readNBytes(MARKER_BYTES);
     boolean isMarked = Arrays.equals(first, marker(digest));

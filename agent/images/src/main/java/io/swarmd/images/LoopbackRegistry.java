@@ -114,7 +114,7 @@ public final class LoopbackRegistry implements AutoCloseable {
         answer(connection, request.get());
       }
     } catch (IOException | RuntimeException failure) {
-      // The Engine asks again for the rest.
+      // The Engine resumes with a new request.
       log.debug("closing a registry connection: {}", failure.getMessage());
     } finally {
       end(channel);
@@ -174,7 +174,7 @@ public final class LoopbackRegistry implements AutoCloseable {
     }
   }
 
-  /** Ends all connections. */
+  /** Closes all connections. */
   @Override
   public void close() {
     try {

@@ -20,7 +20,7 @@ public record Manifest(String mediaType, String text) {
   private static final String SETTINGS = "application/vnd.docker.container.image.v1+json";
   private static final String PLAIN_LAYER = "application/vnd.docker.image.rootfs.diff.tar";
 
-  /** Makes the manifest of an image whose layers are not compressed. All nodes get the same one for the same image. */
+  /** Creates the manifest of an image with uncompressed layers. The result is the same on all nodes. */
   public static Manifest of(String settingsDigest, long settingsSize, List<String> layers, List<Long> sizes) {
     List<String> blobs = new ArrayList<>();
     for (int i = 0; i < layers.size(); i++) {
@@ -73,9 +73,9 @@ public record Manifest(String mediaType, String text) {
   }
 
   /**
-   * What this manifest names itself, each blob once.
+   * The distinct blobs that this manifest references directly.
    *
-   * @throws IllegalArgumentException if the text is no manifest
+   * @throws IllegalArgumentException if the text is not a manifest
    */
   public List<Blob> blobs() {
     JsonNode json = json();

@@ -80,7 +80,7 @@ public final class ReceivedImage {
     return blob.isEmpty() ? Optional.empty() : Optional.of(open(blob.get(), offset));
   }
 
-  /** Like {@link #open(String, long)}, but returns compressed blocks. Those that came from another node go on as they are. */
+  /** Like {@link #open(String, long)}, but returns compressed blocks. Received blocks are forwarded unchanged. */
   public Optional<InputStream> openCompressed(String digest, long offset) throws IOException {
     Optional<Blob> blob = offered(digest);
     if (blob.isEmpty()) {

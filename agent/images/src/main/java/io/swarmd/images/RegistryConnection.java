@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 
 /**
  * Serves one connection of a pulling Engine: sequential HTTP requests without bodies. Engines try TLS first, and fall back to
- * plain HTTP only after a clear answer.
+ * plain HTTP only after a clear response.
  */
 final class RegistryConnection {
 
@@ -33,11 +33,9 @@ final class RegistryConnection {
   }
 
   /**
-   * A request.
-   *
-   * @param isHead whether only the headers of the answer are wanted
-   * @param login as it was sent, in base64
-   * @param offset of the first byte wanted
+   * @param isHead whether this is a HEAD request
+   * @param login as sent, in base64
+   * @param offset of the first requested byte
    */
   record Request(boolean isHead, String path, Optional<String> login, long offset) {}
 

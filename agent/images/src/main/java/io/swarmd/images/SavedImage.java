@@ -38,10 +38,10 @@ public final class SavedImage {
   }
 
   /**
-   * Reads what an archive has.
+   * Indexes an archive.
    *
-   * @param id as the Engine calls the image
-   * @throws IOException if the archive is not complete, or not readable
+   * @param id the Engine's image id
+   * @throws IOException if the archive is incomplete or unreadable
    */
   static SavedImage read(TarFile tar, String id) throws IOException {
     try {
@@ -107,7 +107,7 @@ public final class SavedImage {
 
   private boolean isComplete(Manifest of) throws IOException {
     if (!of.isIndex()) {
-      // What says how an image was built looks like a platform, too.
+      // A build attestation also looks like a platform.
       return of.blobs().stream().allMatch(blob -> blobs.containsKey(blob.digest()) && !blob.mediaType().contains("in-toto"));
     }
     for (Blob platform : of.blobs()) {

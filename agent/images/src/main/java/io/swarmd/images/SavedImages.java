@@ -129,7 +129,7 @@ public final class SavedImages {
     return manifest == null ? get(id).manifest() : manifest;
   }
 
-  /** The manifest of an image, if it was made or received before. */
+  /** The manifest of an image, if already computed or received. */
   public Optional<Manifest> known(String id) {
     return Optional.ofNullable(known.get(id));
   }

@@ -31,14 +31,14 @@ record TarFile(Path path, Map<String, Entry> entries) {
   /** The position of a file in the archive. */
   record Entry(long offset, long size) {}
 
-  /** Writes an archive to disk and notes where its files are. */
+  /** Writes an archive to disk and indexes its files. */
   static TarFile write(InputStream tar, Path path) throws IOException {
     try (OutputStream file = Files.newOutputStream(path, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING,
         StandardOpenOption.WRITE)) {
       Copying copy = new Copying(tar, file);
       try {
         Map<String, Entry> entries = read(copy);
-        // The Engine closes the connection well only if all was read.
+        // The Engine closes the connection cleanly only if it is drained.
         tar.transferTo(OutputStream.nullOutputStream());
         return new TarFile(path, entries);
       } catch (IOException | IllegalArgumentException failure) {
@@ -119,7 +119,7 @@ record TarFile(Path path, Map<String, Entry> entries) {
       } else if (!entry.isDirectory()) {
         files.put(entry.getName(), new Entry(copy.position, entry.getSize()));
       }
-      // In larger pieces than the library skips in.
+      // Skips in larger chunks than the library does.
       int taken;
       do {
         taken = tar.read(buffer);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an Engine gets from the registry while the parts come from other nodes. */
+/** The registry serves an Engine while blobs arrive from other nodes. */
 @Timeout(TEST_SECONDS)
 @Tag("longer")
 class LoopbackRegistryTest {

@@ -33,12 +33,12 @@ final class TestImage {
     return Blob.digest(digest);
   }
 
-  /** As Engines call it that do not use the containerd store. */
+  /** The image id on Engines without the containerd store. */
   String id() {
     return Blob.digest(settings);
   }
 
-  /** Saved by an Engine before 25, where a layer that comes again is a link. */
+  /** The layout before Engine 25, where a repeated layer is a link. */
   byte[] older() {
     Tar tar = new Tar();
     List<String> files = new ArrayList<>();
@@ -80,7 +80,7 @@ final class TestImage {
         list(blob(id()), layers.stream().map(layer -> blob(digest(layer))).toList())).bytes();
   }
 
-  /** Of the containerd store, as {@code docker buildx} makes images: one platform, and how it was built, which is not here. */
+  /** A containerd store index as built by {@code docker buildx}: one platform, and an attestation that is not stored locally. */
   Manifest index() {
     return new Manifest("application/vnd.oci.image.index.v1+json",
         "{\"mediaType\":\"application/vnd.oci.image.index.v1+json\",\"manifests\":[" + named(platform())
@@ -111,7 +111,7 @@ final class TestImage {
         .file("manifest.json", list(blob(id()), layers.stream().map(layer -> blob(digest(layer))).toList())).bytes();
   }
 
-  /** A layer, the settings, or the manifest of the platform. */
+  /** A layer, the config, or the platform manifest. */
   byte[] part(String digest) {
     return layers.stream().filter(layer -> digest(layer).equals(digest)).findFirst()
         .orElseGet(() -> (digest.equals(id()) ? settings : platform().text()).getBytes(StandardCharsets.UTF_8));

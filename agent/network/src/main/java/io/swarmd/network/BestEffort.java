@@ -14,7 +14,7 @@ final class BestEffort {
   /**
    * Runs the work and returns whether it succeeded.
    *
-   * @param purpose for the log, for example "mend network web"
+   * @param purpose for the log, for example "repair network web"
    */
   static boolean of(String purpose, Runnable work) {
     try {

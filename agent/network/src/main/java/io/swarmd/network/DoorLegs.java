@@ -18,8 +18,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The interfaces of a door in the networks of routes, which come and go while it runs (docs/reference/routes.md, 2.3). Methods
- * block.
+ * A proxy's interfaces in the networks of routes, added and removed while it runs (docs/reference/routes.md, 2.3). Methods block.
  */
 final class DoorLegs {
 
@@ -27,12 +26,12 @@ final class DoorLegs {
   private static final int ID_LENGTH = 12;
   private static final int MARK = 1;
   private static final int TABLE = 100;
-  /** A task must not reach another network through the door. A client may have an address that is also in a network. */
+  /** A task must not reach another network through the proxy. A client may have an address that is also in a network. */
   private static final Map<String, String> SETTINGS = Map.of("ipv4/ip_forward", "0", "ipv6/conf/all/forwarding", "0",
       "ipv4/conf/all/rp_filter", "0", "ipv4/conf/" + GatewayBridge.INSIDE + "/rp_filter", "0");
   /**
-   * Answers to clients leave the way they came, whatever subnets the networks have. Connections to tasks never do: without its
-   * network, the address of a task may be that of some machine.
+   * Replies to clients leave by the incoming interface, whatever the networks' subnets. Connections to tasks never use it:
+   * outside its network, a task's address may belong to some host.
    */
   private static final String RULES = """
       add table ip swarmd-door
@@ -54,9 +53,9 @@ final class DoorLegs {
   private DoorLegs() {}
 
   /**
-   * Makes the door's interfaces those of its task.
+   * Reconciles the proxy's interfaces with its task.
    *
-   * @return for each of its networks, why it could not be joined; empty if it was
+   * @return the join error for each network; empty on success
    */
   static Map<String, String> update(Task task, OpenTask door, OpenTasks tasks) {
     NetworkNamespace namespace = door.namespace();
@@ -81,7 +80,7 @@ final class DoorLegs {
     return problems;
   }
 
-  /** A door that leaves a network and comes back has another address there, and so gets another interface. */
+  /** A proxy that leaves a network and comes back has another address there, and so gets another interface. */
   private static String link(NetworkAttachment attachment) {
     return PREFIX + Sha256.hex(attachment.getNetwork().getId() + attachment.getAddressesList()).substring(0, ID_LENGTH);
   }

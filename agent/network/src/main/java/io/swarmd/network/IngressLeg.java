@@ -33,7 +33,7 @@ final class IngressLeg {
   /** The rules that let Docker Engines reach this interface, as last written to the kernel. */
   private String writtenRules = "";
 
-  /** The socket for other nodes, if any was asked for. */
+  /** The socket for other nodes, if requested. */
   private Optional<ServerSocketChannel> listener = Optional.empty();
 
   /** @param inner where other nodes reach swarmd */
@@ -101,7 +101,7 @@ final class IngressLeg {
     return joined.orElseThrow().overlay().namespace().stream(own);
   }
 
-  /** Ends what other nodes are reading here. */
+  /** Closes the socket for other nodes. */
   void close() {
     listener.ifPresent(socket -> BestEffort.of("close the socket for other nodes", () -> Sockets.close(socket)));
     listener = Optional.empty();
@@ -117,7 +117,7 @@ final class IngressLeg {
     if (engines && joined.isPresent()) {
       String rules = EngineAddresses.rules(joined.get().addresses);
       if (!rules.equals(writtenRules)) {
-        // Set before the call: if the kernel refuses the rules, the next comparison writes them again.
+        // Set before the call: if the kernel rejects the rules, the next reconciliation writes them again.
         writtenRules = rules;
         joined.get().overlay.namespace().filter(rules);
       }

@@ -6,7 +6,7 @@ import io.swarmd.network.kernel.NetworkNamespace;
 import java.util.List;
 
 /**
- * Names of a node's kernel objects. Several nodes may share a folder of namespace files, so names include the node id.
+ * Names of a node's kernel objects. Several nodes may share a directory of namespace files, so names include the node id.
  *
  * @param node the first characters of the node id
  */

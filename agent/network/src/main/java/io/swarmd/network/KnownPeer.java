@@ -25,7 +25,7 @@ import java.util.Set;
  */
 public record KnownPeer(IpAddress machine, IpAddress inner, int mtu) {
 
-  /** Only reads, so it works beside a running daemon. */
+  /** Read-only, so it is safe while a daemon runs. */
   public static List<KnownPeer> all(Kernel kernel, String nodeId) {
     Map<MacAddress, IpAddress> machines = new HashMap<>();
     for (String name : kernel.names(new KernelNames(nodeId).overlayPrefix())) {

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 /** Runs work on a loop and waits for it. */
 final class LoopCalls {
 
-  /** The limit, since a closed loop never answers. */
+  /** Needed because a closed loop never responds. */
   private static final int SECONDS = 60;
 
   private LoopCalls() {}
@@ -30,7 +30,7 @@ final class LoopCalls {
     return whileOpen(done, () -> false);
   }
 
-  /** The same without a limit while the loop is open: a slow machine is no reason to fail a task. */
+  /** Waits without a timeout while the loop is open, so that a slow machine does not fail a task. */
   static <T> T whileOpen(CompletableFuture<T> done, BooleanSupplier isOpen) {
     while (true) {
       try {

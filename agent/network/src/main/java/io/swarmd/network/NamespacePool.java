@@ -36,7 +36,7 @@ final class NamespacePool {
   /** A shorter delay once the latest task runs: its start no longer needs the processor, and the next task may follow soon. */
   static final Duration RUNNING_DELAY = Duration.ofMillis(5);
 
-  /** The most kinds of tasks that get a namespace; each kind gets one. */
+  /** The maximum number of task kinds, with one namespace each. */
   static final int MAX_KINDS = 2;
 
   private static final Logger log = LoggerFactory.getLogger(NamespacePool.class);

@@ -36,10 +36,10 @@ final class NetworkReconciler {
   private static final Duration BATCH_DELAY = Duration.ofMillis(10);
   private static final Duration COMPARE_INTERVAL = Duration.ofMinutes(1);
 
-  /** How often to see whether other nodes answer, and whether a machine without an address has got one. */
+  /** How often to check whether peers respond, and whether a machine without an address has one now. */
   private static final Duration TUNNEL_INTERVAL = Duration.ofSeconds(5);
 
-  /** Most refusals of the kernel are temporary. */
+  /** Most kernel errors are transient. */
   private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
 
   /** Unused networks are kept this long, because another task may need them soon. */
@@ -71,7 +71,7 @@ final class NetworkReconciler {
   private ClusterNetworks state = ClusterNetworks.NOTHING;
   /** The state that the name service uses. */
   private ClusterNetworks namesState = ClusterNetworks.NOTHING;
-  /** Nodes that this one exchanges images with. Messages name only those that its tasks need. The last used stay. */
+  /** Image transfer peers, least recently used evicted first. Messages list only the nodes that local tasks need. */
   private final Map<String, NetworkNode> imageNodes = new LruCache<>(MAX_IMAGE_NODES);
   private Node node = Node.getDefaultInstance();
   private final Set<Consumer<ClusterNetworks>> doors = new HashSet<>();
@@ -116,7 +116,7 @@ final class NetworkReconciler {
     }
   }
 
-  /** Passes the state to a door, now and after each change. */
+  /** Passes the state to a proxy, now and after each change. */
   void addDoor(Consumer<ClusterNetworks> door) {
     doors.add(door);
     door.accept(namesState);
@@ -189,7 +189,7 @@ final class NetworkReconciler {
     retryAfterFailure(overlays.update(reached));
   }
 
-  /** Has this node reach another in the ingress network, whether its tasks need that or not. */
+  /** Makes a node reachable in the ingress network, even if no local task needs it. */
   void reach(NetworkNode other) {
     if (!other.equals(imageNodes.put(other.getNodeId(), other)) && state != ClusterNetworks.NOTHING) {
       writeNodes();
@@ -243,7 +243,7 @@ final class NetworkReconciler {
     }
   }
 
-  /** Repairs what lies in the node's own namespace, where other programs work too. */
+  /** Repairs the host namespace, which other programs also modify. */
   private void repairNode(Runnable beforePorts) {
     List<String> restored = new ArrayList<>();
     attempt("check the outbound links of tasks", () -> restored.addAll(helpers.outside().repair(connected())));
@@ -266,7 +266,7 @@ final class NetworkReconciler {
     return tasks.all().stream().map(task -> new OutsideLinks.Connected(task.namespace(), task.outside())).toList();
   }
 
-  /** Takes a report of the kernel. */
+  /** Handles a kernel notification. */
   void deleted(Deletion deletion) {
     deletions.add(deletion);
     if (!restoring) {

@@ -120,7 +120,7 @@ final class NetworkedController extends ForwardingController {
     return controller.access().map(access -> new NetworkedAccess(access, taskId, networks));
   }
 
-  /** Adds tests of the task's networks to the access that its executor gives. */
+  /** Adds network probes to the executor's task access. */
   private record NetworkedAccess(TaskAccess access, String taskId, TaskNetworks networks) implements TaskAccess {
 
     @Override

@@ -17,8 +17,8 @@ import java.util.concurrent.Executors;
 
 /**
  * Adds networks to an executor. It reports the node's network capabilities, applies the managers' network state, and releases
- * networks when tasks end. The wrapped executor connects its tasks itself. When managers send no network state, as those of
- * Docker Engine do, tasks with overlay networks are refused, since they could not reach tasks on other nodes.
+ * networks when tasks end. The wrapped executor connects its tasks itself. If managers send no network state, like Docker
+ * Engine's, tasks with overlay networks are rejected, since they could not reach tasks on other nodes.
  */
 public final class NetworkedExecutor implements TaskExecutor, NetworkListener {
 

@@ -85,9 +85,9 @@ public final class NodeNetworks implements TaskNetworks {
   /**
    * Takes over the state that an earlier daemon left, without interrupting traffic.
    *
-   * @param address the address to which other nodes send traffic for this node's tasks, or a loopback address while the
-   *     machine has none; read again from time to time
-   * @throws RuntimeException with a message for users when another daemon manages networks here, or the kernel refuses a call
+   * @param address the address to which other nodes send traffic for this node's tasks, or a loopback address while the machine
+   *     has none; polled periodically
+   * @throws RuntimeException with a message for users when another daemon manages networks here, or the kernel rejects a call
    */
   public NodeNetworks(
       Environment environment, String nodeId, Supplier<IpAddress> address, Kernel kernel, NetworkServices helpers) {
@@ -126,12 +126,12 @@ public final class NodeNetworks implements TaskNetworks {
     return carrying.build();
   }
 
-  /** Sets what to call when {@link #describe} has something new to say that should not wait. */
+  /** Sets the callback for urgent changes to the result of {@link #describe}. */
   public void whenDescriptionChanges(Runnable action) {
     changed = action;
   }
 
-  /** Lets this node give images to others, and get theirs, without a manager in between. */
+  /** Enables direct image transfers with other nodes, bypassing the managers. */
   public void passImages(NodeIdentity identity) {
     images = Optional.of(new DirectImages(new IngressSockets(), identity));
   }
@@ -207,14 +207,14 @@ public final class NodeNetworks implements TaskNetworks {
     });
   }
 
-  /** Calls the listener on the networks' loop with the state, and after each change. The result ends that. */
+  /** Calls the listener on the network loop with the current state and after each change. The result unsubscribes. */
   public Runnable follow(Consumer<ClusterNetworks> door) {
     loop.execute(() -> reconciler.addDoor(door));
     return () -> loop.execute(() -> reconciler.removeDoor(door));
   }
 
   /**
-   * Connects a door, which was opened without them, to the networks of its task and to no others. Blocks.
+   * Connects a proxy, which was opened without them, to the networks of its task and to no others. Blocks.
    *
    * @return for each of these networks, why it could not be joined; empty if it was
    */
@@ -303,10 +303,10 @@ public final class NodeNetworks implements TaskNetworks {
     return !kernel.names(new KernelNames(nodeId).nodePrefix()).isEmpty();
   }
 
-  /** Removes everything that was made for this node, which leaves its cluster. Its tasks must have ended. */
+  /** Removes everything created for this node when it leaves its cluster. Its tasks must have stopped. */
   public void erase() {
     requireOpen();
-    // With a limit, so that a node can always leave.
+    // With a timeout, so that a node can always leave.
     LoopCalls.on(loop, () -> {
       reconciler.reset();
       BestEffort.of("unpublish all ports", helpers.ports()::erase);
@@ -352,7 +352,7 @@ public final class NodeNetworks implements TaskNetworks {
   /**
    * The node that this machine was before it got a new node id. Its leftovers must go, because the kernel allows each VXLAN id
    * only once. They are recognised by their interfaces, which lead to this machine's network namespace. Other nodes may share the
-   * folder of namespace files, but their interfaces lead to their own namespaces.
+   * directory of namespace files, but their interfaces lead to their own namespaces.
    */
   static final class FormerNode {
 

@@ -10,7 +10,7 @@ import java.util.Optional;
  * A task on this node whose network is open.
  *
  * @param process the network given to its process; empty for a container
- * @param connected the task with the networks that it is in now; differs only for a door, which is opened without any
+ * @param connected the task with the networks that it is in now; differs only for a proxy, which is opened without any
  */
 record OpenTask(Task task, NetworkNamespace namespace, OutsideLink outside, Optional<ProcessNetwork> process, Task connected) {
 

@@ -73,7 +73,7 @@ final class OpenTasks {
     return Optional.ofNullable(open.get(taskId));
   }
 
-  /** Opens the network of a process. A network that an earlier daemon made is taken over unchanged. */
+  /** Opens the network of a process. One created by an earlier daemon is adopted unchanged. */
   ProcessNetwork open(Task task) {
     Optional<ProcessNetwork> existing = get(task.getId()).flatMap(OpenTask::process);
     if (existing.isPresent()) {
@@ -185,7 +185,7 @@ final class OpenTasks {
     reportReady(opened);
   }
 
-  /** Adds an IPv6 address for published ports. If that fails, the container keeps the connection that its runtime made. */
+  /** Adds an IPv6 address for published ports. On failure, the container keeps the link that its runtime created. */
   private OutsideLink complete(NetworkNamespace namespace, Task task, OutsideLink known) {
     try {
       return helpers.outside().complete(namespace, task, known);
@@ -220,10 +220,7 @@ final class OpenTasks {
         () -> helpers.names().attach(task.namespace(), task.task())));
   }
 
-  /**
-   * Removes everything that was made for a task, also by an earlier daemon. A container's interfaces disappear with its
-   * namespace.
-   */
+  /** Removes everything created for a task, also by an earlier daemon. A container's interfaces disappear with its namespace. */
   void release(String taskId) {
     Optional<Path> disconnected = get(taskId).filter(this::isLastAttachment).map(task -> task.namespace().path());
     end(taskId);
@@ -278,7 +275,7 @@ final class OpenTasks {
   /** Builds the hosts file of a process with a network of its own: its own addresses and the entries of its service. */
   private static final class HostsFile {
 
-    /** Docker's word for an address of the machine. */
+    /** Docker's placeholder for the host's address. */
     private static final String HOST_GATEWAY = "host-gateway";
     private static final List<String> EVERYWHERE = List.of(
         "127.0.0.1\tlocalhost",

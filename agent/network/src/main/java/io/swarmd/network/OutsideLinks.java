@@ -34,7 +34,7 @@ public interface OutsideLinks {
   /** A task's namespace with the connection that it should have. */
   record Connected(NetworkNamespace namespace, OutsideLink link) {}
 
-  /** Repairs what other programs changed. Returns what it has restored, in words for the log. */
+  /** Repairs what other programs changed. Returns descriptions of the restored objects, for the log. */
   default List<String> repair(Collection<Connected> tasks) {
     return List.of();
   }

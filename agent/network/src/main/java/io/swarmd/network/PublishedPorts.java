@@ -38,7 +38,7 @@ public interface PublishedPorts extends AutoCloseable {
   void apply(ClusterNetworks state, Node node, Collection<LocalTask> tasks);
 
   /**
-   * Repairs what other programs changed; the rules of firewalls in the background. Completes with what it has restored, in words
+   * Repairs what other programs changed; firewall rules in the background. Completes with descriptions of the restored objects,
    * for the log.
    */
   default CompletableFuture<List<String>> repair() {

@@ -23,7 +23,7 @@ final class UnderlayWatch {
 
   private static final Logger log = LoggerFactory.getLogger(UnderlayWatch.class);
 
-  /** That of Ethernet and not of the loopback interface, so that tasks need no other when the machine gets an address. */
+  /** Ethernet's MTU rather than the loopback's, so that tasks need no change when the machine gets an address. */
   private static final int LOOPBACK_MTU = 1500;
 
   private final Supplier<IpAddress> address;
@@ -96,7 +96,7 @@ final class UnderlayWatch {
         "no interface of this node has the address " + wanted + ", to which others would send the traffic of its tasks"));
   }
 
-  /** An address that was in use stays, also when it is lost. Without a default route, only other nodes show which one works. */
+  /** Keeps an address that was in use, even if it is lost. Without a default route, only other nodes show which one works. */
   private Optional<IpAddress> insteadOfLoopback(MachineAddresses machine) {
     Optional<IpAddress> used = last.map(Underlay::address).filter(before -> !before.isLoopback());
     return used.filter(machine::has)

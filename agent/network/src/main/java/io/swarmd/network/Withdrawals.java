@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 
 /**
  * Tasks that are about to be stopped. Managers announce to all nodes that a task takes no new connections before they tell its
- * own node to stop it. So once this node has the announcement, the other nodes need only a moment more. Doors then finish their
+ * own node to stop it. So once this node has the announcement, the other nodes need only a moment more. Proxies then finish their
  * requests and close their connections, which the task also waits for (docs/reference/routes.md, 3). Not thread-safe: runs on one
  * loop.
  */
@@ -79,7 +79,7 @@ final class Withdrawals {
     }
   }
 
-  /** A door on a lost node will never close its connections. */
+  /** A proxy on a lost node will never close its connections. */
   private boolean isUsedByDoor(OpenTask task) {
     Set<IpAddress> doors = RequiredNetworks.overlayIds(task.task()).stream()
         .flatMap(id -> state.members(id).endpoints().values().stream()).filter(NetworkEndpoint::getDoor)

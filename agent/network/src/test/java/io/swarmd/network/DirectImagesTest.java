@@ -137,7 +137,7 @@ class DirectImagesTest {
     return ImageServer.parseFrom(answer.toByteArray()).getAddress();
   }
 
-  /** Managers that name one source, and count the bytes that they have to carry. */
+  /** Managers that return one source and count the relayed bytes. */
   private ClusterImages managers(int source, String address, int reader) {
     FindImageResponse.Builder found = FindImageResponse.newBuilder();
     found.getSourceBuilder().setNodeId(machines.id(source)).setAddress(address).setPermit(permit(reader))
@@ -248,7 +248,7 @@ class DirectImagesTest {
         .hasMessageContaining("still getting image " + IMAGE);
   }
 
-  /** Neither programs on the machines nor what they forward for tasks and containers get there. */
+  /** Neither host programs nor traffic forwarded for tasks and containers can reach it. */
   @Test
   void onlySwarmdReachesTheSocketForImages() throws IOException {
     String[] address = address(nodes.get(1).images(whole()), 2).split(":");

@@ -15,7 +15,7 @@ class FormerNodeTest {
     kernel.create(name).addVeth("port", machine, name, 1500);
   }
 
-  /** Nodes in containers may share a folder of namespace files, so they see those of other nodes. */
+  /** Nodes in containers may share a directory of namespace files, so they see those of other nodes. */
   @Test
   void aNodeThatWasMadeAnewRemovesWhatItWasBeforeAndNothingOfOthers() {
     leave("swarmd-first-n-net7", kernel.own());

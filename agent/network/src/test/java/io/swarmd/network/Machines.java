@@ -37,7 +37,7 @@ final class Machines implements AutoCloseable {
 
   Machines() {
     addCable(LAN);
-    // All packets between machines pass here, so it shows what could be read on the way.
+    // All packets between machines pass here, so it shows what an eavesdropper could read.
     wire.filter("""
         table bridge watched {
           chain passing {
@@ -60,7 +60,7 @@ final class Machines implements AutoCloseable {
     return counter(CLEAR);
   }
 
-  /** Returns how many pieces of packets machines have sent each other. */
+  /** Returns how many IP fragments machines have sent each other. */
   int fragments() {
     return counter(FRAGMENTS);
   }
@@ -138,7 +138,7 @@ final class Machines implements AutoCloseable {
 
   /** Has the common network drop packets to a machine that are larger than this. */
   void narrow(int number, int mtu) {
-    wire.setWhereKnown(Map.of("bridge/bridge-nf-call-iptables", "0")); // else the bridge sends them in pieces
+    wire.setWhereKnown(Map.of("bridge/bridge-nf-call-iptables", "0")); // otherwise the bridge fragments them
     wire.change(List.of(), List.of(new Link("port" + number, mtu, Optional.empty(), Optional.of("lan"))));
   }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests of the ways between tasks, with packets of the real kernel. */
+/** Probes of the paths between tasks, on the real kernel. */
 @Tag("longer")
 class NetworkProbeTest extends CarryingMachines {
 
@@ -60,7 +60,7 @@ class NetworkProbeTest extends CarryingMachines {
     });
   }
 
-  /** Kernels give each host a few answers at once, and then one per second. */
+  /** Kernels allow each host a short burst of replies, then one per second. */
   @Test
   void repeatedTestsAreAnsweredToo() throws IOException {
     for (int time = 0; time < 5; time++) {

@@ -280,7 +280,7 @@ class NodeNetworksTest {
     await().untilAsserted(() -> assertThat(recorder.calls()).contains("ports of all"));
   }
 
-  /** The fake kernel cannot insert rules, so it refuses those for Docker's table. */
+  /** The fake kernel cannot insert rules, so it rejects those for Docker's table. */
   @Test
   void theNodeSaysWhosePacketRulesKeepPublishedPortsFromAnswering() {
     kernel.own().filter("table ip docker-bridges {\n  chain filter-FORWARD { }\n}\n");

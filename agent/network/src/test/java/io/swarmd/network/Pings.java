@@ -13,7 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Asks a task all the time, and measures how long it does not answer. */
+/** Pings a task continuously and measures outages. */
 final class Pings implements AutoCloseable {
 
   private static final int PAUSE_MILLIS = 20;
@@ -39,7 +39,7 @@ final class Pings implements AutoCloseable {
     try {
       channel.send(ByteBuffer.allocate(1), to);
     } catch (IOException refused) {
-      return; // While there is no way, the kernel may say so. The next datagram tries again.
+      return; // The kernel may report a missing route. The next datagram retries.
     }
   }
 
@@ -71,7 +71,7 @@ final class Pings implements AutoCloseable {
     return Math.max(longestNanos, System.nanoTime() - lastNanos);
   }
 
-  /** Returns the number of answers since the beginning. */
+  /** Returns the number of replies since the start. */
   synchronized long answers() {
     return answers;
   }
@@ -91,7 +91,7 @@ final class Pings implements AutoCloseable {
     return Duration.ofMillis(PAUSE_MILLIS).multipliedBy(Math.min(mostUnanswered, questions - answers));
   }
 
-  /** Sends nothing more, but still receives answers. */
+  /** Stops sending, but still receives replies. */
   void stopAsking() {
     sender.shutdown();
   }
@@ -106,7 +106,7 @@ final class Pings implements AutoCloseable {
     lastNanos = System.nanoTime();
   }
 
-  /** Waits for this many further answers. */
+  /** Waits for this many more replies. */
   void awaitMore(int count) {
     long enough = answers() + count;
     await().atMost(Duration.ofMinutes(2)).until(() -> answers() >= enough);

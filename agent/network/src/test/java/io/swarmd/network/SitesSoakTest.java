@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Three sites with an encrypted network, in which links, relays, routers and the managers' news fail at random. Prints which
- * pairs of nodes were interrupted, and for how long. {@code -Dsites.minutes} sets the duration, {@code -Dsites.seed} the seed.
+ * Three sites with an encrypted network, in which links, relays, routers and manager updates fail at random. Prints which pairs
+ * of nodes were interrupted, and for how long. {@code -Dsites.minutes} sets the duration, {@code -Dsites.seed} the seed.
  */
 @Tag("soak")
 @Timeout(24 * 3600)
@@ -78,7 +78,7 @@ class SitesSoakTest extends TunnelMachines {
         pairs.add(new Pair(one, other, new Pings(tasks.get(one), ENCRYPTED, 100 + other)))));
   }
 
-  /** Waits until these pairs answer again and again. Prints what was interrupted meanwhile. */
+  /** Waits until these pairs reply steadily. Prints the interruptions. */
   private void settle(String what, Predicate<Pair> possible) {
     pairs.forEach(pair -> pair.pings().begin());
     await(what).atMost(SWITCH).untilAsserted(() ->

@@ -74,7 +74,7 @@ class SitesTest extends TunnelMachines {
     }
   }
 
-  /** The managers still hear of the relay, and so do not know that packets do not pass. */
+  /** The relay still reaches the managers, so they do not know that packets are dropped. */
   @Test
   void aRelayThatOneEndDoesNotReachIsReplacedAtBoth() throws Exception {
     node(1);
@@ -187,7 +187,7 @@ class SitesTest extends TunnelMachines {
     }
   }
 
-  /** A network of machines with large packets does not end at the internet, which drops those. */
+  /** The machines use a large MTU, but the internet drops such packets. */
   @Test
   void largePacketsAreSentInPiecesToOtherSites() throws Exception {
     for (int number = 1; number <= 2; number++) {

@@ -49,7 +49,7 @@ class SpareTrafficTest extends CarryingMachines {
 
     NetworkNamespace taken = run(1, 6);
 
-    // The node may already have made the next one.
+    // The node may already have created the next one.
     assertThat(waysOut()).containsAll(before);
     assertThat(made).as("it was made before").contains("net:[" + Files.getAttribute(taken.path(), "unix:ino") + "]");
     NetworkNamespace other = run(2, 7);
@@ -88,7 +88,7 @@ class SpareTrafficTest extends CarryingMachines {
     await().until(() -> waysOut().size() == AT_ONCE + 2);
     hosts.parallelStream().forEach(host -> nodes.get(1).release("task" + host));
     await().until(() -> waysOut().size() == 2);
-    // Files that other tests left to the garbage collector may go meanwhile.
+    // The garbage collector may close files leaked by other tests meanwhile.
     await().untilAsserted(() -> assertThat(openNamespaces()).hasSizeLessThanOrEqualTo(before));
     nodes.get(1).close();
     await().until(() -> waysOut().size() == 1);

@@ -49,7 +49,7 @@ class TrafficTest extends CarryingMachines {
     String ask() throws IOException;
   }
 
-  /** Returns the number of answers by task. */
+  /** Returns the number of responses by task. */
   private static Map<String, Integer> answers(int times, Question question) throws IOException {
     Map<String, Integer> answers = new HashMap<>();
     for (int asked = 0; asked < times; asked++) {
@@ -58,7 +58,7 @@ class TrafficTest extends CarryingMachines {
     return answers;
   }
 
-  /** Each of the three tasks must have 25 to 42 of 100 answers. */
+  /** Each of the three tasks must serve 25 to 42 of 100 requests. */
   private static void isEven(Map<String, Integer> answers) {
     assertThat(answers).containsOnlyKeys("6", "7", "8");
     assertThat(answers.values()).allSatisfy(count -> assertThat(count).isBetween(225, 378));

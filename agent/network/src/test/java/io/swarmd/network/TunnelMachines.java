@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 abstract class TunnelMachines {
 
-  /** By then, a silent way is given up at both ends. */
+  /** By then, both ends have abandoned an unresponsive path. */
   static final Duration SWITCH = Duration.ofSeconds(60);
 
   private static final int ANSWER_MILLIS = 500;
@@ -172,7 +172,7 @@ abstract class TunnelMachines {
     return Cluster.addresses(Integer.parseInt(network.getId().substring("net".length())), host).getFirst().replaceAll("/.*", "");
   }
 
-  /** Asks a task for its name by a datagram. Fails after a moment without an answer. */
+  /** Queries a task's name by datagram, with a short timeout. */
   static String ask(NetworkNamespace from, Network network, int host) throws IOException {
     try (DatagramChannel channel = from.datagram(new InetSocketAddress("0.0.0.0", 0))) {
       channel.socket().setSoTimeout(ANSWER_MILLIS);

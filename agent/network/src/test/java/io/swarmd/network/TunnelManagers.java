@@ -19,8 +19,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Tells nodes of each other as managers do. It admits the reported keys, gives each node an address in the tunnels, and repeats
- * everything whenever a node has something new to report.
+ * Fake managers. They accept the reported keys, assign tunnel addresses, and resend the full state whenever a node reports a
+ * change.
  */
 final class TunnelManagers implements AutoCloseable {
 
@@ -66,7 +66,7 @@ final class TunnelManagers implements AutoCloseable {
     });
   }
 
-  /** Stops or continues all news. */
+  /** Pauses or resumes all updates. */
   void away(boolean isAway) {
     change(() -> away = isAway);
   }

@@ -12,7 +12,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests of the way to a task behind a router, through encrypted tunnels. */
+/** Probes of the path to a task behind a router, through encrypted tunnels. */
 @Tag("longer")
 class TunnelProbeTest extends TunnelMachines {
 

@@ -124,7 +124,7 @@ class TunnelTrafficTest extends TunnelMachines {
     }
   }
 
-  /** Packets are sent all the time while others delete what keeps them from leaving in clear. */
+  /** Packets flow continuously while other programs delete the objects that keep them encrypted. */
   @Test
   @Tag("encrypted-networks-24")
   @Tag("encrypted-networks-25")

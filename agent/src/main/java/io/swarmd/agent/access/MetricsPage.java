@@ -126,7 +126,7 @@ public final class MetricsPage {
 
     @Override
     public void errorOutput(byte[] bytes, int length) {
-      // A port has none.
+      // A TCP port has no stderr.
     }
 
     private void requireSuccess() throws IOException {
@@ -150,7 +150,7 @@ public final class MetricsPage {
       return false;
     }
 
-    /** The parser would take an exception for a malformed answer. */
+    /** The parser would treat an exception as a malformed response. */
     private void endLine() {
       try {
         count(line.toString(StandardCharsets.UTF_8).strip());
@@ -171,7 +171,7 @@ public final class MetricsPage {
       }
     }
 
-    /** A counter of errors that is absent is 0: libraries show a series from its first count. */
+    /** A missing error counter is 0: libraries expose a series only after its first increment. */
     CountedRequests counts() throws IOException {
       parser.endInput();
       endLine();

@@ -46,7 +46,7 @@ public interface TaskAccess {
     throw new IllegalStateException("there is no Engine");
   }
 
-  /** Tests the way from the task to others in one of its networks. */
+  /** Probes the paths from the task to others in one of its networks. */
   default NetworkProbeResult probe(NetworkProbe probe) throws IOException {
     throw new IllegalStateException("the task is in no network of this node's swarmd");
   }

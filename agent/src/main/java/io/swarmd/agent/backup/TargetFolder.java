@@ -32,20 +32,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A restic repository in a folder of this node, laid out so that restic can also open it directly. A file appears whole and
+ * A restic repository in a directory of this node, laid out so that restic can also open it directly. A file appears whole and
  * synced, or not at all. Calls block, and may run at the same time.
  */
 public final class TargetFolder {
 
   private static final String CONFIG = "config";
   private static final String DATA = "data";
-  /** Has the files that are not whole yet. restic ignores it. */
+  /** Holds incomplete files. restic ignores it. */
   private static final String UPLOADS = "uploads";
   private static final List<String> KINDS = List.of(DATA, "index", "keys", "locks", "snapshots");
   private static final Pattern ID = Pattern.compile("[0-9a-f]{64}");
   private static final Pattern FILE = Pattern.compile("(" + String.join("|", KINDS) + ")/(" + ID + ")");
   private static final Pattern UPLOAD = Pattern.compile("[0-9a-f-]{36}");
-  /** Both keep an answer within one message of gRPC. */
+  /** Both keep a response within one gRPC message. */
   private static final int MOST_BYTES = 3 << 20;
   private static final int MOST_FILES = 30_000;
   private static final Duration ABANDONED = Duration.ofHours(1);
@@ -111,7 +111,7 @@ public final class TargetFolder {
     }
     Files.createDirectories(folder, PRIVATE_FOLDER);
     try (Stream<Path> entries = Files.list(folder)) {
-      // An earlier try may have left the folders, and a new disk has lost+found.
+      // An earlier try may have left the directories, and a new disk has lost+found.
       if (entries.map(entry -> entry.getFileName().toString())
           .anyMatch(name -> !KINDS.contains(name) && !name.equals(UPLOADS) && !name.equals("lost+found"))) {
         throw new IOException("it has other files, and no repository: choose an empty or a new directory");
@@ -138,7 +138,7 @@ public final class TargetFolder {
     if (!UPLOAD.matcher(call.getUploadId()).matches()) {
       throw new IOException("the upload has no id");
     }
-    // Otherwise a backup would fill the disk below one that is not mounted.
+    // Otherwise a backup would fill the underlying disk when the target is not mounted.
     if (!Files.isDirectory(folder.resolve("keys"))) {
       throw new IOException("the repository is gone");
     }
@@ -146,7 +146,7 @@ public final class TargetFolder {
     if (call.getOffset() == 0) {
       deleteAbandoned(now);
     } else if (Files.notExists(upload) && Files.exists(file)) {
-      // The answer to the last part was lost.
+      // The response to the last part was lost.
       return FolderAnswer.getDefaultInstance();
     }
     try {
@@ -160,7 +160,7 @@ public final class TargetFolder {
     return FolderAnswer.getDefaultInstance();
   }
 
-  /** Returns whether the upload is whole. */
+  /** Returns whether the upload is complete. */
   private static boolean writePart(FolderCall call, Path upload) throws IOException {
     try (FileChannel into = FileChannel.open(upload, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), PRIVATE_FILE)) {
       if (into.size() < call.getOffset()) {
@@ -186,7 +186,7 @@ public final class TargetFolder {
     }
     Path parent = Files.createDirectories(file.getParent(), PRIVATE_FOLDER);
     DurableFile.rename(upload, file);
-    // The folder of the file may be new, too.
+    // The directory of the file may be new, too.
     try (FileChannel above = FileChannel.open(parent.equals(folder) ? folder : parent.getParent())) {
       above.force(true);
     }
@@ -217,7 +217,7 @@ public final class TargetFolder {
     }
     FolderAnswer.Builder answer = FolderAnswer.newBuilder();
     Path kind = folder.resolve(call.getPath());
-    // A copy of a repository may lack its empty folders.
+    // A copy of a repository may lack its empty directories.
     if (Files.notExists(kind) && Files.exists(folder.resolve(CONFIG))) {
       return answer.build();
     }

@@ -1,2 +1,2 @@
-/** Keeps the files of backup targets that are folders of this node. */
+/** Keeps the files of backup targets that are directories of this node. */
 package io.swarmd.agent.backup;

@@ -4,7 +4,7 @@ import io.swarmd.api.v1.OpenConnection;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Answers one kind of call from a manager to this node (docs/reference/dispatch/connections.md, 12.8). */
+/** Handles one kind of call from a manager to this node (docs/reference/dispatch/connections.md, 12.8). */
 @FunctionalInterface
 public interface CallHandler {
 

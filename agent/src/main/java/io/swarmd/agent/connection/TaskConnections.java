@@ -180,7 +180,7 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
       Answer answer = new Answer();
       handler.answer(request, answer);
       if (!answer.opened) {
-        // An empty message is an answer, too.
+        // An empty message is a valid response.
         answer.write(new byte[0], 0, 0);
       }
     }

@@ -23,7 +23,7 @@ import java.util.function.Function;
  */
 public final class ManagerRpc {
 
-  /** Managers relay few images at a time, so a stream may wait for its turn. Without a limit, a dead manager would block it. */
+  /** Managers relay few images at a time, so a stream may be queued. Without a timeout, a dead manager would block it. */
   private static final int SILENCE_MINUTES = 10;
 
   private final DispatcherConnections managers;

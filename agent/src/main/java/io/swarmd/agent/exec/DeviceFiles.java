@@ -15,13 +15,13 @@ import java.util.stream.Stream;
 public final class DeviceFiles {
 
   public static final Path DEV = Path.of("/dev");
-  /** Enough for {@code /dev/bus/usb/001/002}. A deeper folder is listed as one file. */
+  /** Enough for {@code /dev/bus/usb/001/002}. A deeper directory is listed as one file. */
   private static final int DEPTH = 4;
   private static final Pattern NVIDIA_NUMBER = Pattern.compile("Device Minor:\\s*([0-9]+)");
 
   private DeviceFiles() {}
 
-  /** The files in a folder and below it, named as if the folder was {@code /dev}. Links are not followed. */
+  /** The files in a directory and below it, named as if the directory was {@code /dev}. Links are not followed. */
   public static List<String> in(Path folder) {
     List<String> found = new ArrayList<>();
     add(folder.toFile(), "/dev", 0, found);
@@ -68,7 +68,7 @@ public final class DeviceFiles {
     }
   }
 
-  /** Whether {@code /dev} is the kernel's own. A container has another, which says nothing of what an Engine outside it has. */
+  /** Whether {@code /dev} is the host's. A container has its own, which does not show the devices of an Engine outside it. */
   public static boolean areOfTheMachine() {
     try {
       return Files.getFileStore(DEV).type().equals("devtmpfs");

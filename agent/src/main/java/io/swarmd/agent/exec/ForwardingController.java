@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A controller that adds to the steps of another one, and passes on all questions about the task. */
+/** A controller that decorates another one's steps and delegates all queries about the task. */
 public abstract class ForwardingController implements TaskController {
 
   protected final TaskController controller;

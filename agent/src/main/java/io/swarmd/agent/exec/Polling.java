@@ -8,7 +8,7 @@ public final class Polling {
 
   private Polling() {}
 
-  /** Polls until the condition holds. Returns false if it does not within the limit. */
+  /** Polls until the condition holds. Returns false on timeout. */
   public static boolean waitUntil(BooleanSupplier condition, Duration limit, long pollMillis) throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
     while (!condition.getAsBoolean()) {

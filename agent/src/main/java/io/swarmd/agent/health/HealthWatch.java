@@ -33,9 +33,9 @@ public final class HealthWatch {
   }
 
   /**
-   * Probes on until the first success, however many probes fail. Call this before {@link #run}.
+   * Keeps probing until the first success, however many probes fail. Call this before {@link #run}.
    *
-   * @param listener is called once, when the task would otherwise be unhealthy
+   * @param listener called once, when the task would otherwise be unhealthy
    */
   public void waitForFirstSuccess(Consumer<String> listener) {
     waiting = Optional.of(listener);

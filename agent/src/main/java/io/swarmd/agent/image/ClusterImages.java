@@ -11,7 +11,7 @@ import java.util.Optional;
 /** Finds images on other nodes through the managers. Calls block and are thread-safe. */
 public interface ClusterImages {
 
-  /** Those of a cluster whose managers know of no images. */
+  /** For clusters whose managers do not support image transfers. */
   ClusterImages NONE = new ClusterImages() {
     @Override
     public Optional<FindImageResponse> find(FindImageRequest request) {
@@ -25,10 +25,10 @@ public interface ClusterImages {
   };
 
   /**
-   * Asks where a task's image is. Empty if the managers cannot say, as those of earlier releases and of Docker Engines.
+   * Locates a task's image. Empty if the managers do not support this, like earlier releases and Docker Engines.
    *
-   * @throws TemporaryFailure if no manager answers
-   * @throws IllegalStateException if the image is nowhere, with the reason
+   * @throws TemporaryFailure if no manager responds
+   * @throws IllegalStateException if the image is not found
    */
   Optional<FindImageResponse> find(FindImageRequest request);
 

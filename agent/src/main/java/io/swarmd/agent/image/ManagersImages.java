@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /** Finds and reads the images of other nodes through the managers. */
 public record ManagersImages(ManagerRpc managers) implements ClusterImages {
 
-  /** The leader answers earlier, if only to say that the node must wait. */
+  /** The leader responds sooner, even if only to tell the node to wait. */
   private static final int FIND_SECONDS = 60;
 
   @Override

@@ -9,8 +9,7 @@ import java.io.OutputStream;
 public interface OfferedImages {
 
   /**
-   * Answers one call as its message says; blocks. An exception before the first byte tells the manager why there is no answer;
-   * a later one ends the answer early.
+   * Handles one call; blocks. An exception before the first byte is reported to the manager; a later one truncates the response.
    */
   void answer(ImageCall call, OutputStream answer) throws IOException;
 }

@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the end of each task's log after the task is removed (docs/reference/dispatch/logs-and-engines.md, 7.15). Thread-safe.
- * The state belongs to an event loop of its own, so that only saved logs wait for the disk.
+ * Keeps the tail of each task's log after the task is removed (docs/reference/dispatch/logs-and-engines.md, 7.15). Thread-safe.
+ * It has its own event loop, so that only saved logs wait for the disk.
  */
 public final class SavedLogs implements AutoCloseable {
 

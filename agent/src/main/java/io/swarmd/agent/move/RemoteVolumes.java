@@ -11,6 +11,6 @@ public interface RemoteVolumes {
   /** Reads the parts of a task's volume. Closing the stream, from any thread, ends the call. */
   InputStream read(ReadVolumeRequest request) throws IOException;
 
-  /** Whether the managers confirm that another node has the slot's data. False if they do not answer. */
+  /** Whether the managers confirm that another node has the slot's data. False if they do not respond. */
   boolean isStoredElsewhere(SlotVolume volume);
 }

@@ -2,7 +2,7 @@ package io.swarmd.agent.network;
 
 import io.swarmd.api.v1.NetworksMessage;
 
-/** Receives what the managers send about networks. Its methods must not block. */
+/** Receives the managers' network updates. Its methods must not block. */
 public interface NetworkListener {
 
   /** Receives the complete state at the beginning of a session, then changes. */

@@ -74,12 +74,12 @@ public interface TaskNetworks extends AutoCloseable {
 
   /**
    * Removes a task that is about to be stopped from names, virtual IPs and published ports. Completes when other nodes have had
-   * time to stop sending new connections, and doors have finished their requests or the task's grace period has passed.
+   * time to stop sending new connections, and proxies have finished their requests or the task's grace period has passed.
    */
   CompletableFuture<Void> withdraw(String taskId);
 
   /**
-   * Tests the way from a task to others in one of its networks; blocks for a few seconds.
+   * Probes the paths from a task to others in one of its networks; blocks for a few seconds.
    *
    * @throws IllegalStateException if the task is not in the network, or a target does not belong to it
    */
@@ -87,12 +87,12 @@ public interface TaskNetworks extends AutoCloseable {
     throw new IllegalStateException("this node cannot test networks");
   }
 
-  /** Returns the images of other nodes, read without a manager in between where this node reaches them. */
+  /** Returns the images of other nodes, read directly from reachable ones. */
   default ClusterImages images(ClusterImages throughManagers) {
     return throughManagers;
   }
 
-  /** Returns the images of this node, which also gives them to other nodes without a manager in between. */
+  /** Returns this node's images, also served directly to other nodes. */
   default OfferedImages images(OfferedImages offered) {
     return offered;
   }

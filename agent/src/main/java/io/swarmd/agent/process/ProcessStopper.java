@@ -109,14 +109,14 @@ final class ProcessStopper {
     return waitUntil(() -> !process.isAlive(), limit);
   }
 
-  /** Polls until the condition holds, without a time limit. */
+  /** Polls until the condition holds, without a timeout. */
   static void waitUntil(BooleanSupplier condition, long pollMillis) throws InterruptedException {
     while (!condition.getAsBoolean()) {
       Thread.sleep(pollMillis);
     }
   }
 
-  /** Polls until the condition holds. Returns false if it does not within the limit. */
+  /** Polls until the condition holds. Returns false on timeout. */
   static boolean waitUntil(BooleanSupplier condition, Duration limit) throws InterruptedException {
     return Polling.waitUntil(condition, limit, POLL_MILLIS);
   }

@@ -21,7 +21,7 @@ record VolumeBinds(List<ClusterMount> mounts, Function<String, MountedVolume> mo
     throw new IllegalStateException("volume " + id + " is not mounted");
   });
 
-  /** Makes the places to mount at, and returns the script lines that mount there. */
+  /** Creates the mount points and returns the script lines that mount the volumes. */
   List<String> mountLines() throws IOException {
     List<String> lines = new ArrayList<>();
     for (ClusterMount wanted : mounts) {

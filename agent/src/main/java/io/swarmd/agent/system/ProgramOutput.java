@@ -14,7 +14,7 @@ public final class ProgramOutput {
 
   private ProgramOutput() {}
 
-  /** Returns what the program printed, in English. Empty if it is not installed, fails, or does not end in time. */
+  /** Returns the program's output, in English. Empty if it is not installed, fails, or times out. */
   public static Optional<String> of(List<String> command) {
     ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
     builder.environment().put("LC_ALL", "C");

@@ -48,7 +48,7 @@ public final class SystemCalls {
     return call(CLOSE, descriptor);
   }
 
-  /** Writes to disk all that waits for the file system of a file; for all file systems if the file cannot be opened. */
+  /** Syncs the file system that holds a file, or all file systems if the file cannot be opened. */
   public static void syncFileSystem(String file) throws IOException {
     int descriptor = open(file);
     if (descriptor < 0) {

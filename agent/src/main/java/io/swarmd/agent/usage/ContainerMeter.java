@@ -73,7 +73,7 @@ public final class ContainerMeter {
     return name.contains(containerId) && !name.contains("conmon");
   }
 
-  /** The group by lines such as {@code 4:cpu,cpuacct:/docker/ID}. Groups that the container made below it count with it. */
+  /** Finds the cgroup in lines such as {@code 4:cpu,cpuacct:/docker/ID}. Child cgroups count towards it. */
   private Optional<Path> listed(String groups, Path root, String controller) {
     for (String line : groups.lines().toList()) {
       String[] parts = line.split(":", 3);
@@ -90,7 +90,7 @@ public final class ContainerMeter {
     return Optional.empty();
   }
 
-  /** Looks level by level, and not into other containers. */
+  /** Searches breadth-first, skipping other containers. */
   private Optional<Path> search(Path root) {
     List<Path> level = List.of(root);
     for (int depth = 0; depth < SEARCH_DEPTH; depth++) {

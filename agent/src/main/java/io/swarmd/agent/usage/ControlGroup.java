@@ -19,7 +19,7 @@ record ControlGroup(KernelFiles files, boolean unified, Path cpu, Optional<Path>
   private static final long NANOS_PER_MICRO = 1000;
 
   /**
-   * Finds the directories; empty if there is none that counts processor time.
+   * Finds the directories; empty if none accounts for CPU time.
    *
    * @param finder gets the root of a hierarchy and its controller, which is empty in v2, and returns the task's group there
    */

@@ -24,7 +24,7 @@ public final class ProcessMeters {
   private static final long NANOS_PER_TICK = 10_000_000;
   private static final long KIB = 1024;
 
-  /** Other listings look only at new pids, and miss one that was used again since the last. */
+  /** Incremental listings read only new pids, and miss reused ones. */
   private static final int FULL_LISTING_EVERY = 30;
 
   /** A task joins its groups right after its start, or never. */
@@ -127,14 +127,14 @@ public final class ProcessMeters {
       }
     }
 
-    /** A group that the process has not joined would count 0. It joins that of the memory last. */
+    /** A cgroup that the process has not joined would report 0. It joins the memory cgroup last. */
     private Optional<ControlGroup> joinedGroup() {
       return ControlGroup.find(files, (root, controller) -> Optional.of(root.resolve(groupPath))
           .filter(place -> ControlGroup.members(files, place).contains(pid))).filter(found -> found.memory().isPresent());
     }
 
     private TaskCounters.Builder sumOfProcesses(Optional<Stat> first) {
-      // A task that comes again begins the next round.
+      // A second read of the same task starts the next round.
       if (usedListing == listings || !dependents.containsKey(pid)) {
         listProcesses();
       }
@@ -149,7 +149,7 @@ public final class ProcessMeters {
           addMemory(files.ofProcess(member, "status"), counters);
         }
       }
-      // The time of a process is lost if none of the task's waits for it. A counter must not fall.
+      // A process's CPU time is lost unless the task reaps it. A counter must not decrease.
       totalTicks += Math.max(0, ticks - lastTicks);
       lastTicks = ticks;
       return counters.setCpuNanos(totalTicks * NANOS_PER_TICK);

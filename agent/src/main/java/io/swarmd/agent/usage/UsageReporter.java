@@ -29,7 +29,7 @@ import java.util.function.Function;
 public final class UsageReporter implements TaskWatcher, AutoCloseable {
 
   private static final Duration PERIOD = Duration.ofSeconds(10);
-  /** For managers that do not know the call, until they may have been upgraded. */
+  /** For managers that do not support the call, in case they get upgraded. */
   private static final Duration PERIOD_IF_UNKNOWN = Duration.ofMinutes(5);
 
   private final Environment environment;
@@ -37,7 +37,7 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
   private final Function<ReportUsageRequest, CompletableFuture<ReportUsageResponse>> leader;
   private final Map<String, Watched> tasks = new LinkedHashMap<>();
 
-  /** What was read for the next report, by task id. */
+  /** The scraped counts for the next report, by task id. */
   private final Map<String, CountedRequests> requests = new HashMap<>();
   private volatile boolean closed;
   private boolean scheduled;
@@ -121,7 +121,8 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
   }
 
   /**
-   * Reads the pages that the leader asks for (docs/reference/dispatch/resource-usage.md, 14.3). Reports never wait for a task.
+   * Scrapes the metrics that the leader requests (docs/reference/dispatch/resource-usage.md, 14.3). Reports never wait for a
+   * task.
    */
   private void readPages(List<TaskCounters> running, Map<String, String> labels) {
     Map<String, ErrorCounters> byService = new HashMap<>();

@@ -72,7 +72,7 @@ public final class NodeVolumes {
     storage.onChange(() -> context.guarded().accept(() -> List.copyOf(volumes.values()).forEach(Volume::driverChanged)));
   }
 
-  /** Takes up the volumes that an earlier agent mounted. */
+  /** Recovers the volumes that an earlier agent mounted. */
   public void recover() {
     context.database().volumes().forEach(stored -> {
       Volume volume = volume(stored);
@@ -150,7 +150,7 @@ public final class NodeVolumes {
   }
 
   /**
-   * Where a volume of a task is on this node. Any thread may ask.
+   * The local mount of a task's volume. Thread-safe.
    *
    * @throws IllegalArgumentException if the task does not have the volume, or it is not mounted
    */
@@ -189,7 +189,7 @@ public final class NodeVolumes {
         .ifPresent(left -> left.complete(null));
   }
 
-  /** One volume. What is wanted may change at any time; the next call is decided after the last one has ended. */
+  /** One volume. Its desired state may change at any time; the next call is chosen after the last one completes. */
   private final class Volume {
 
     private VolumeAssignment assigned;
@@ -228,7 +228,7 @@ public final class NodeVolumes {
       tryNow();
     }
 
-    /** Looks whether it is still mounted. */
+    /** Checks whether it is still mounted. */
     void check() {
       isMounted = false;
       proceed();
@@ -300,7 +300,7 @@ public final class NodeVolumes {
       problem = Optional.of(failure);
       isPaused = true;
       if (!isWanted) {
-        // The volume waits here, so the managers have to say why. The next failure repeats a report that is lost.
+        // The volume is stuck here, so the managers must show why. If the report is lost, the next failure resends it.
         var _ = context.report().apply(VolumeStatusUpdate.newBuilder().setId(assigned.getId())
             .setFailure("CSI plugin " + assigned.getDriver().getName() + " cannot unmount it: "
                 + DriverFailure.reason(failure))
@@ -334,7 +334,7 @@ public final class NodeVolumes {
       }
     }
 
-    /** Repeated until the managers hear it. */
+    /** Retried until the managers acknowledge it. */
     private void report() {
       call(leaving.isPresent() ? CompletableFuture.completedFuture(null) : context.report().apply(
           VolumeStatusUpdate.newBuilder().setId(assigned.getId()).setUnpublished(true).build()),

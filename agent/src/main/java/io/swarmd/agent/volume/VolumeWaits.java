@@ -20,13 +20,13 @@ final class VolumeWaits {
 
   /** Short waits are not worth a message. */
   private static final Duration UNSEEN = Duration.ofSeconds(1);
-  /** Then the task fails, so that it can be placed elsewhere. */
+  /** After this, the task fails so that it can be rescheduled. */
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
   /**
-   * What a task waits for.
+   * The reason a task is waiting.
    *
-   * @param isLasting whether waiting is in vain
+   * @param isLasting whether waiting cannot help
    */
   record Obstacle(String volume, String reason, boolean isLasting) {}
 
@@ -34,13 +34,13 @@ final class VolumeWaits {
   private final Function<Task, Optional<Obstacle>> obstacles;
   private final Map<String, Wait> waits = new HashMap<>();
 
-  /** @param obstacles returns what is in the way of a task; empty if it can go on */
+  /** @param obstacles returns what blocks a task; empty if it can proceed */
   VolumeWaits(EventLoop loop, Function<Task, Optional<Obstacle>> obstacles) {
     this.loop = loop;
     this.obstacles = obstacles;
   }
 
-  /** Completes when nothing is in the way of the task. */
+  /** Completes when nothing blocks the task. */
   CompletableFuture<Void> await(Task task) {
     Wait wait = waits.computeIfAbsent(task.getId(), id -> new Wait(task));
     wait.answer = new CompletableFuture<>();
@@ -49,7 +49,7 @@ final class VolumeWaits {
     return answer;
   }
 
-  /** Looks again at all tasks, after something has changed. */
+  /** Rechecks all tasks after a change. */
   void look() {
     List.copyOf(waits.values()).forEach(Wait::look);
   }

@@ -22,8 +22,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Ties the task of a one-off command to its client (docs/reference/dispatch/connections.md, 12.9). The task starts when a
- * connection asks for a command without words, and ends with that connection: not later, so that nothing stays behind, and not
- * earlier, so that a slow client gets all output. The exit code is the client's business, so the task completes whatever it is.
+ * connection requests an empty command, and ends with that connection: not later, so that nothing is left behind, and not
+ * earlier, so that a slow client gets all output. The client handles the exit code, so the task completes regardless of it.
  */
 final class OneOffController extends ForwardingController {
 

@@ -105,7 +105,7 @@ class ManagersImagesTest {
     return response.build();
   }
 
-  /** Serves one layer, sends one byte of a silent one, and breaks off after the first chunk of any other. */
+  /** Serves one layer, stalls after one byte of another, and fails after the first chunk of any other. */
   private final class Images extends ImagesGrpc.ImagesImplBase {
 
     @Override
@@ -129,7 +129,7 @@ class ManagersImagesTest {
     }
   }
 
-  /** Sends a node one call, and keeps what it answers. */
+  /** Sends a node one call and records the response. */
   private final class Carrier extends TaskConnectionsGrpc.TaskConnectionsImplBase {
 
     @Override

@@ -189,7 +189,7 @@ class ProcessNetworkSetupTest {
     TaskController next = ProcessExecutor.open(directory.resolve("tasks"), Optional.of(networks))
         .controller(task, NoDependencies.INSTANCE);
     CompletableFuture<Void> end = next.awaitEnd();
-    // A shutdown that comes first would leave nothing to take up.
+    // An earlier shutdown would leave nothing to adopt.
     await().untilAsserted(() -> assertThat(networks.opened()).containsExactly("t1", "t1"));
     next.shutdown().join();
 

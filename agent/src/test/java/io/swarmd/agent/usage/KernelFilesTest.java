@@ -139,7 +139,7 @@ class KernelFilesTest {
     process(7, 1, 7, 1);
     process(8, 7, 8, 10); // a child with a session of its own
     process(9, 1, 7, 100); // lost its parent
-    process(10, 1, 10, 1000); // a stranger
+    process(10, 1, 10, 1000); // unrelated
     ProcessMeters.Meter meter = new ProcessMeters(files).of(Path.of("swarmd/t"), 7, 77, false);
     assertThat(meter.read()).contains(TaskCounters.newBuilder().setCpuNanos(4_440_000_000L).setMemoryBytes(3 * 2048)
         .setMemoryWithCacheBytes(3 * 3072).build());

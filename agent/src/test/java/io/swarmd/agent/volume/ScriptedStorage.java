@@ -21,7 +21,7 @@ final class ScriptedStorage implements NodeStorage {
   Runnable changed = () -> { };
   private final Map<String, CompletableFuture<?>> answers = new HashMap<>();
 
-  /** The following calls of this kind have no answer until it is given. */
+  /** Later calls of this kind hang until the result is completed. */
   CompletableFuture<?> hang(String call) {
     CompletableFuture<?> answer = new CompletableFuture<>();
     answers.put(call, answer);

@@ -11,10 +11,7 @@ import java.time.Instant;
 @FunctionalInterface
 public interface CertificateIssuer {
 
-  /**
-   * Gives the issuer of a root. A simulation has one of its own: real signatures would take most of its time, and no two
-   * are equal.
-   */
+  /** Provides the issuer for a root. Simulations use their own: real signatures are slow and nondeterministic. */
   @FunctionalInterface
   interface Source {
 

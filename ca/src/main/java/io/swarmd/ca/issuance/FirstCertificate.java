@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * Signs certificates of joining nodes, so that a node is stored together with its certificate in one write. Everything else is
- * left to {@link SigningLoop}: renewals, and clusters with external authorities. Thread-safe.
+ * left to {@link SigningLoop}: renewals, and clusters with external CAs. Thread-safe.
  */
 public final class FirstCertificate {
 

@@ -44,7 +44,7 @@ public final class CoLocatedEngines extends Reconciler<String> {
 
   @Override
   public String name() {
-    return "engines-beside"; // as dashboards of the first releases call it
+    return "engines-beside"; // the name used by dashboards of early releases
   }
 
   @Override

@@ -71,7 +71,7 @@ class CoLocatedEnginesTest {
     assertThat(beside("e1")).isEmpty();
   }
 
-  /** Otherwise tasks for the machine's Engine would count as running on a hollow manager, or be refused by that Engine. */
+  /** Otherwise tasks for the machine's Engine would count as running on a hollow manager, or be rejected by that Engine. */
   @Test
   void aManagerLeavesTheTasksToAnEngineThatComes() {
     Node.Builder processes = node("m2", "10.0.0.2", "two").setRole(NodeRole.MANAGER);

@@ -36,7 +36,7 @@ public final class ControllerCalls {
     return method.parseResponse(answer.getResponse().newInput());
   }
 
-  /** Runs a call that another node sent. A failure is returned as an answer. */
+  /** Runs a call from another node. A failure is returned as a response. */
   public static CompletableFuture<DriverAnswer> make(Driver driver, DriverCall call) {
     return ControllerGrpc.getServiceDescriptor().getMethods().stream()
         .filter(method -> method.getBareMethodName().equals(call.getMethod())).findFirst()
@@ -59,7 +59,7 @@ public final class ControllerCalls {
     }
   }
 
-  /** Encodes a failure as an answer. */
+  /** Encodes a failure as a response. */
   public static DriverAnswer failed(Throwable failure) {
     return DriverAnswer.newBuilder().setCode(Status.fromThrowable(FailureCause.of(failure)).getCode().value())
         .setMessage(DriverFailure.reason(failure)).build();

@@ -54,7 +54,7 @@ public final class Driver implements AutoCloseable {
         .eventLoopGroup(thread)
         .usePlaintext()
         .overrideAuthority("localhost")
-        // The open connection shows when the plugin ends.
+        // The open connection detects a plugin exit.
         .idleTimeout(NEVER_IDLE_DAYS, TimeUnit.DAYS)
         .directExecutor()
         .disableRetry()
@@ -154,8 +154,8 @@ public final class Driver implements AutoCloseable {
   }
 
   /**
-   * Whether a connection can be made that is not there. A call that does not wait for it fails if an earlier attempt to connect
-   * did, however long ago that was.
+   * Whether a connection is missing but possible. A call that does not wait for it fails if an earlier connection attempt did,
+   * however long ago.
    */
   private boolean isToConnect() {
     if (channel.getState(false) == ConnectivityState.READY) {
@@ -169,7 +169,7 @@ public final class Driver implements AutoCloseable {
     }
   }
 
-  /** Ends the connection; running calls fail. */
+  /** Closes the connection; running calls fail. */
   @Override
   public void close() {
     channel.shutdownNow();

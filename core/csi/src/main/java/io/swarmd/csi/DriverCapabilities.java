@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 public record DriverCapabilities(Optional<Controller> controller, Optional<OnNode> node) {
 
   /**
-   * @param creates whether it makes and deletes volumes
+   * @param creates whether it creates and deletes volumes
    * @param attaches whether a volume must be attached to a node before it is mounted there
    */
   public record Controller(boolean creates, boolean attaches) {
@@ -48,8 +48,8 @@ public record DriverCapabilities(Optional<Controller> controller, Optional<OnNod
   }
 
   /**
-   * @param stages whether a volume is mounted in a staging folder first
-   * @param info how the plugin calls this node, and what it says of it
+   * @param stages whether a volume is mounted in a staging directory first
+   * @param info the plugin's id and description of this node
    */
   public record OnNode(boolean stages, NodeGetInfoResponse info) {
 

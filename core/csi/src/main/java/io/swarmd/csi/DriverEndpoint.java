@@ -6,13 +6,13 @@ import java.nio.file.Path;
  * The socket of a CSI plugin, and the directories where it mounts volumes.
  *
  * @param name as users type it
- * @param staging parent of the folders in which volumes are staged
- * @param published parent of the folders that tasks use
+ * @param staging parent of the directories in which volumes are staged
+ * @param published parent of the directories that tasks use
  */
 public record DriverEndpoint(String name, Path socket, SharedFolder staging, SharedFolder published) {
 
   /**
-   * A folder that the plugin and this node both see.
+   * A directory that the plugin and this node both see.
    *
    * @param driver its path for the plugin, which may have a file system of its own
    * @param node its path for all others

@@ -39,9 +39,9 @@ public final class DriverFolder implements DriverSource {
   }
 
   /**
-   * Creates the folder if it does not exist.
+   * Creates the directory if it does not exist.
    *
-   * @throws IOException if the folder cannot be written or watched
+   * @throws IOException if the directory cannot be written or watched
    */
   public static DriverFolder open(Path folder) throws IOException {
     Path absolute = folder.toAbsolutePath().normalize();
@@ -87,7 +87,7 @@ public final class DriverFolder implements DriverSource {
     }
   }
 
-  /** Returns false if the folder has just been removed. Watching one twice changes nothing. */
+  /** Returns false if the directory has just been removed. Watching one twice changes nothing. */
   private boolean watch(Path watched) throws IOException {
     try {
       watched.register(changes, StandardWatchEventKinds.ENTRY_CREATE, StandardWatchEventKinds.ENTRY_DELETE);

@@ -7,10 +7,9 @@ import java.util.function.Consumer;
 public interface DriverSource extends AutoCloseable {
 
   /**
-   * Starts to look for plugins. Called once.
+   * Starts plugin discovery. Called once.
    *
-   * @param found receives all plugins: soon after the start, and then after every change, also when a plugin was only started
-   *     again
+   * @param found receives all plugins: soon after the start, and then after every change, including a plugin restart
    */
   void watch(Consumer<List<DriverEndpoint>> found);
 

@@ -22,8 +22,8 @@ final class MountTable {
   private MountTable() {}
 
   /**
-   * Whether a path is a mount point, or a device that a plugin made there. A mounted file system is not touched, as one whose
-   * server is gone would not answer.
+   * Whether a path is a mount point, or a device that a plugin created there. A mounted file system is not accessed, as it would
+   * hang if its server is gone.
    */
   static boolean isMounted(Path path) {
     if (!Files.exists(path.getParent())) {

@@ -118,7 +118,7 @@ public final class NodeDrivers implements NodeStorage {
       this.mounts = new VolumeMounts(endpoint, client, files, ConcurrentHashMap.newKeySet());
     }
 
-    /** Queries the plugin's capabilities until it answers. */
+    /** Queries the plugin's capabilities until it responds. */
     void probe() {
       again.cancel();
       if (!closed) {

@@ -41,7 +41,7 @@ public interface NodeStorage extends AutoCloseable {
   };
 
   /**
-   * What plugins do for the swarm on this node.
+   * The plugin services available on this node.
    *
    * @param volumes the plugins that mount volumes here
    * @param controllers the names of plugins whose controller can be called here
@@ -54,7 +54,7 @@ public interface NodeStorage extends AutoCloseable {
         Status.UNAVAILABLE.withDescription("the driver does not run on this node").asRuntimeException());
   }
 
-  /** Waits a little for plugins that have not answered yet. */
+  /** Waits briefly for plugins that have not responded yet. */
   CompletableFuture<Offer> offer();
 
   /** Adds a listener that is called when a plugin is added, removed or restarted. It must not block. */
@@ -67,7 +67,7 @@ public interface NodeStorage extends AutoCloseable {
 
   /**
    * Mounts a volume that is attached to this node, if it is not mounted already: the mounts of some plugins vanish when the
-   * plugin is started again. The result is the folder, or the device, that tasks can use.
+   * plugin is started again. The result is the directory, or the device, that tasks can use.
    *
    * @param secrets by the keys that the plugin knows
    */
@@ -76,7 +76,7 @@ public interface NodeStorage extends AutoCloseable {
   /** Undoes {@link #mount}, even if that did not finish. */
   CompletableFuture<Void> unmount(VolumeAssignment volume);
 
-  /** Calls a plugin's controller. Fails if the plugin does not exist; the plugin's own error is an answer. */
+  /** Calls a plugin's controller. Fails if the plugin does not exist; its own error is returned as a response. */
   CompletableFuture<DriverAnswer> call(DriverCall call);
 
   @Override

@@ -58,8 +58,8 @@ record VolumeMounts(DriverEndpoint endpoint, Driver driver, Executor files, Set<
   }
 
   /**
-   * A mount by FUSE dies with its plugin, and stays listed. Plugins repair it when they are asked again. If that fails, the
-   * mount may still be good.
+   * A FUSE mount dies with its plugin but stays listed. Plugins repair it when called again. If that fails, the mount may still
+   * work.
    */
   private CompletableFuture<Path> confirm(VolumeAssignment volume, Map<String, String> secrets) {
     Path target = target(volume).node();
@@ -87,7 +87,7 @@ record VolumeMounts(DriverEndpoint endpoint, Driver driver, Executor files, Set<
   }
 
   private CompletableFuture<?> stage(VolumeAssignment volume, Map<String, String> secrets) {
-    // A dead mount cannot even be looked at.
+    // Even stat fails on a dead mount.
     if (!MountTable.isMounted(staging(volume).node())) {
       makeFolder(staging(volume).node());
     }
@@ -132,7 +132,7 @@ record VolumeMounts(DriverEndpoint endpoint, Driver driver, Executor files, Set<
         .thenAcceptAsync(unstaged -> deleteEmpty(staging(volume).node()), files);
   }
 
-  /** Never deletes what is in the folder: that would be the volume's content. */
+  /** Never deletes what is in the directory: that would be the volume's content. */
   private static void deleteEmpty(Path folder) {
     try {
       Files.deleteIfExists(folder);

@@ -145,7 +145,7 @@ class DriverTest {
     store.hang("CreateVolume");
     try (FolderDriver running = start(FolderDriver.Settings.of("n1"));
         Driver driver = Driver.at(socket, Duration.ofSeconds(1))) {
-      // The limit also holds for the first questions, which may take longer on a busy machine.
+      // The timeout also applies to the initial queries, which may be slow on a busy machine.
       await().ignoreExceptions().untilAsserted(() -> driver.capabilities().join());
       Status status = failure(driver.call(ControllerGrpc.getCreateVolumeMethod(), DATA));
 

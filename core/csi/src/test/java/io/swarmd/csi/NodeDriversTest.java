@@ -66,7 +66,7 @@ class NodeDriversTest {
     await().until(() -> !drivers.offer().join().volumes().isEmpty());
   }
 
-  /** Makes a volume and attaches it to the node, as the leader does. */
+  /** Creates a volume and attaches it to the node, as the leader does. */
   private void makeVolume() {
     drivers.call(ControllerCalls.call("folders", ControllerGrpc.getCreateVolumeMethod(), CreateVolumeRequest.newBuilder()
         .setName("data").addVolumeCapabilities(CsiConversions.capability(DATA.getAccessMode())).build())).join();

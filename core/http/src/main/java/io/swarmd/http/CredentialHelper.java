@@ -49,7 +49,7 @@ public record CredentialHelper(String name, int seconds) {
       try (OutputStream input = asked.getOutputStream()) {
         input.write(registry.getBytes(StandardCharsets.UTF_8));
       } catch (IOException unread) {
-        // It has ended without reading; its exit code counts.
+        // It exited without reading; its exit code decides.
       }
       String answer = new String(asked.getInputStream().readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
       int code = asked.waitFor();
@@ -63,7 +63,7 @@ public record CredentialHelper(String name, int seconds) {
     }
   }
 
-  /** For an answer that is no JSON. */
+  /** For output that is not JSON. */
   public IOException unreadable() {
     return failure("returned invalid output");
   }

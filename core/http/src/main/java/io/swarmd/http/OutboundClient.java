@@ -39,7 +39,7 @@ import javax.net.ssl.SSLContext;
  */
 public final class OutboundClient implements AutoCloseable {
 
-  /** How long the leader may take for a login. It asks the provider up to five times. */
+  /** How long the leader may take for a login. It calls the provider up to five times. */
   public static final Duration LEADER_TIMEOUT = Duration.ofSeconds(55);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -53,9 +53,9 @@ public final class OutboundClient implements AutoCloseable {
   private final Duration timeout;
 
   /**
-   * For a provider, which may lie behind the proxy of {@code HTTPS_PROXY}.
+   * For a provider, which may be behind the proxy of {@code HTTPS_PROXY}.
    *
-   * @param authorities PEM of those that signed the server's certificate; empty for those of the machine
+   * @param authorities PEM of the server's CAs; empty for the system CAs
    */
   public OutboundClient(String authorities) throws IOException {
     this(trustingClient(authorities), HttpsProxy.of(System::getenv), TIMEOUT);
@@ -135,7 +135,7 @@ public final class OutboundClient implements AutoCloseable {
     return send(url, HttpRequest.newBuilder());
   }
 
-  /** A request in the name of a user. */
+  /** A request on behalf of a user. */
   public Answer get(String url, String accessToken) throws IOException {
     if (!accessToken.matches("[!-~]+")) {
       throw new IOException("the access token is malformed");
@@ -196,7 +196,7 @@ public final class OutboundClient implements AutoCloseable {
     }
   }
 
-  /** Whether the server's certificate was refused. */
+  /** Whether the server's certificate was rejected. */
   public static boolean isDistrust(Throwable failure) {
     return failure != null && (failure instanceof CertificateException || isDistrust(failure.getCause()));
   }

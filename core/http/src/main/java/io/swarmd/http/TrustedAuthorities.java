@@ -33,14 +33,14 @@ public final class TrustedAuthorities {
 
   private TrustedAuthorities() {}
 
-  /** @param pem empty for those of the machine */
+  /** @param pem empty for the system CAs */
   public static TrustManager[] of(String pem) throws GeneralSecurityException, IOException {
     TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
     factory.init(pem.isEmpty() ? ofMachine().orElse(null) : store(parse(pem)));
     return factory.getTrustManagers();
   }
 
-  /** Empty if the user has named a trust store for Java, which then counts. */
+  /** Empty if the user has configured a Java trust store, which then applies. */
   private static Optional<KeyStore> ofMachine() throws GeneralSecurityException, IOException {
     if (!System.getProperty("javax.net.ssl.trustStore", "NONE").equals("NONE")) {
       return Optional.empty();
@@ -64,7 +64,7 @@ public final class TrustedAuthorities {
     return Optional.of(store(readable));
   }
 
-  /** One certificate that Java cannot read must not cost the others. */
+  /** One unparsable certificate must not discard the others. */
   private static Stream<? extends Certificate> parseOrSkip(String pem) {
     try {
       return parse(pem).stream();

@@ -71,7 +71,7 @@ class ThreadLoopTest {
   @Test
   void timersRunInTheOrderOfTheirTimeAndThoseOfOneTimeAsTheyWereMade() {
     List<String> seen = new ArrayList<>();
-    // Java links a lambda at its first use. On a busy machine that could take longer than the timers lie apart.
+    // Java links a lambda at its first use. On a busy machine that could exceed the gap between the timers.
     Runnable first = () -> seen.add("first");
     Runnable second = () -> seen.add("second");
     loop.execute(() -> {

@@ -26,7 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Serves restic's REST protocol to one run of restic, and turns its requests into calls to the node that has the folder. It
+ * Serves restic's REST protocol to one run of restic, and turns its requests into calls to the node that has the directory. It
  * listens on loopback, and has a password of its own, as other users of the machine can connect there. Thread-safe.
  */
 final class FolderProxy implements AutoCloseable {
@@ -40,7 +40,7 @@ final class FolderProxy implements AutoCloseable {
   private final Restic restic;
   private final String login = "swarmd:" + UUID.randomUUID();
   private final HttpServer server;
-  /** Why requests have failed that have not worked since. restic prints only their status. */
+  /** Errors of requests that have not succeeded since. restic prints only their status. */
   private final Map<String, String> failures = new ConcurrentHashMap<>();
 
   FolderProxy(Restic restic) throws IOException {
@@ -72,7 +72,7 @@ final class FolderProxy implements AutoCloseable {
         failures.remove(request);
       } catch (NodeFailure failure) {
         failures.put(request, failure.getMessage());
-        // After the headers, the short body shows the failure.
+        // Once headers are sent, a truncated body signals the failure.
         if (exchange.getResponseCode() < 0) {
           exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
           exchange.sendResponseHeaders(HttpURLConnection.HTTP_INTERNAL_ERROR, NO_BODY);

@@ -29,20 +29,20 @@ import java.util.stream.Stream;
 /**
  * Runs restic for one target. Calls block and are thread-safe. Their exceptions have messages for users, without keys.
  *
- * @param patience how long restic may move no data, or find the repository locked, before it is given up
- * @param folders reaches the target if it is a folder of a node
+ * @param patience how long restic may transfer no data, or find the repository locked, before it is aborted
+ * @param folders reaches the target if it is a directory on a node
  */
 public record Restic(BackupTarget target, Duration patience, Folders folders) {
 
   public static final String MISSING = "restic is not installed";
-  /** Tests do not wait for minutes. */
+  /** Configurable so that tests are fast. */
   public static final Duration PATIENCE = Duration.parse(System.getProperty("swarmd.backup.patience", "PT2M"));
 
   private static final Duration PAUSE = Duration.ofSeconds(2);
-  /** The daemon's other variables stay away, as they may hold keys that are not the target's. */
+  /** The daemon's other variables are excluded, as they may hold keys that are not the target's. */
   private static final Pattern INHERITED = Pattern.compile("(?i)PATH|TMPDIR|SSL_CERT_(FILE|DIR)|(HTTPS?|NO)_PROXY");
 
-  /** Calls the node that has a target's folder. Blocks. Throws if it gets no answer, with a message for users. */
+  /** Calls the node that has a target's directory. Blocks. Throws a user-facing error if there is no response. */
   @FunctionalInterface
   public interface Folders {
 
@@ -51,7 +51,7 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
     FolderAnswer call(BackupTarget target, FolderCall call) throws IOException;
   }
 
-  /** Writes what restic is to save. If it throws, no snapshot is made. */
+  /** Writes the data to back up. If it throws, no snapshot is created. */
   @FunctionalInterface
   public interface Input {
 
@@ -72,7 +72,7 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
     }
   }
 
-  /** restic has ended with an error. */
+  /** restic exited with an error. */
   public static final class Failure extends IOException {
 
     private static final long serialVersionUID = 1;
@@ -118,7 +118,7 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
       run("list", "keys");
       return false;
     } catch (Failure failure) {
-      // Only then: restic takes any error for a missing repository, and would write a new key over the old one.
+      // Only then: restic treats any error as a missing repository, and would overwrite the old key.
       if (failure.reason() != Reason.NO_REPOSITORY) {
         throw failure;
       }
@@ -127,7 +127,7 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
     return true;
   }
 
-  /** Removes the locks of programs that have died, and waits for those that are left. Call this before a backup. */
+  /** Removes the locks of dead processes, and waits for the remaining ones. Call this before a backup. */
   public void prepare() throws IOException {
     run("unlock");
     run("list", "keys");
@@ -153,7 +153,7 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
     return output.toString(StandardCharsets.UTF_8);
   }
 
-  /** Runs in a directory, and again while another restic has locked the repository. */
+  /** Runs in a directory, retrying while another restic has locked the repository. */
   public void run(Path directory, OutputStream output, List<String> arguments) throws IOException {
     for (Duration waited = Duration.ZERO; ; waited = waited.plus(PAUSE)) {
       try {
@@ -168,7 +168,9 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
     }
   }
 
-  /** Calls the node with the folder. restic would end at some failures, so this waits for a new leader or a restarted node. */
+  /**
+   * Calls the node with the directory. restic would exit on some failures, so this waits for a new leader or a restarted node.
+   */
   FolderAnswer askNode(FolderCall call) throws IOException {
     long start = System.nanoTime();
     while (true) {
@@ -211,7 +213,7 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
     ProcessBuilder builder = new ProcessBuilder(Stream.concat(Stream.of("restic", "--no-cache"), arguments.stream()).toList());
     Map<String, String> variables = builder.environment();
     variables.keySet().removeIf(INHERITED.asMatchPredicate().negate());
-    // Reports of progress would count as moved data.
+    // Progress reports would count as transferred data.
     variables.putAll(Map.of("RESTIC_REPOSITORY", target.getRepository(), "RESTIC_PASSWORD", target.getPassword(),
         "AWS_ACCESS_KEY_ID", target.getAccessKeyId(), "AWS_SECRET_ACCESS_KEY", target.getSecretAccessKey(),
         "AWS_DEFAULT_REGION", target.getRegion(), "RESTIC_PROGRESS_FPS", "0.001"));

@@ -15,16 +15,15 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** One run of restic, which ends when its target hangs or keeps refusing, and when this process dies. */
+/** One run of restic, which is stopped when its target hangs or keeps failing, and when this process dies. */
 final class ResticProcess {
 
   /**
-   * Passes the input on. restic takes the end of a pipe for the end of the data, and would save half a dump if swarmd were
-   * killed.
-   * So the shell kills it first, unless swarmd has written to the file $0 that all is there.
+   * Forwards the input. restic treats EOF on a pipe as the end of the data, and would save a partial dump if swarmd were killed.
+   * So the shell kills it first, unless swarmd has marked the input complete in the file $0.
    */
   private static final String GUARD = "read -r pid || exit; cat && test -s \"$0\" || kill -KILL \"$pid\"";
-  /** Less than this is restic's own small talk, such as the renewal of its lock. */
+  /** Less than this is restic's own overhead, such as lock renewal. */
   private static final long PROGRESS_BYTES = 64 << 10;
   private static final int LOOKS = 8;
   private static final int KEPT_CHARACTERS = 64 << 10;
@@ -56,7 +55,7 @@ final class ResticProcess {
       try {
         runGuarded(input, output);
       } catch (IOException failure) {
-        // No Failure: restic's own text and exit code would mislead.
+        // Not a Failure: restic's own message and exit code would mislead.
         throw proxy.failure().map(why -> new IOException("target " + restic.target().getName() + ": " + why, failure))
             .orElse(failure);
       }
@@ -84,7 +83,7 @@ final class ResticProcess {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("swarmd is stopping");
     } finally {
-      // restic first: the end of the guard is the end of its input.
+      // restic first: killing the guard would close its input.
       both.reversed().forEach(Process::destroyForcibly);
       Files.deleteIfExists(whole);
     }
@@ -117,7 +116,7 @@ final class ResticProcess {
   private final class Feed extends OutputStream {
 
     private final OutputStream pipe;
-    /** restic has ended then, and says why. */
+    /** restic has exited, and reports why. */
     private boolean broken;
 
     Feed(OutputStream pipe) {
@@ -140,7 +139,7 @@ final class ResticProcess {
     }
   }
 
-  /** A full target takes each upload and then refuses it. restic tries for many minutes, and its tries look like progress. */
+  /** A full target receives each upload and then rejects it. restic retries for many minutes, which looks like progress. */
   static final class Refusals {
 
     private static final Pattern RETRY = Pattern.compile("(\\w+\\(<.*?>).* returned error, retrying after \\S+: (.*)");
@@ -155,7 +154,10 @@ final class ResticProcess {
       this.longest = longest;
     }
 
-    /** The target's answer, once it has refused one file often and for long. Single errors of a large backup do not add up. */
+    /**
+     * The target's error, once it has rejected one file repeatedly for a long time. Isolated errors of a large backup do not add
+     * up.
+     */
     Optional<String> lasting(String line, Duration now) {
       Matcher retry = RETRY.matcher(line);
       if (!retry.find()) {
@@ -180,11 +182,11 @@ final class ResticProcess {
             giveUp(process, "target " + restic.target().getName() + " keeps failing, and may be full: " + shortened(answer)));
       }
     } catch (IOException closed) {
-      // The program was ended.
+      // The process was stopped.
     }
   }
 
-  /** A large backup takes hours, so the limit is on standing still. */
+  /** A large backup takes hours, so only idle time is limited. */
   private void watch(Process process) {
     long moved = 0;
     int idle = 0;
@@ -218,7 +220,7 @@ final class ResticProcess {
     }
   }
 
-  /** Lets restic remove its lock, if the target takes that. It makes no snapshot after this signal. */
+  /** Lets restic remove its lock, if the target allows. It creates no snapshot after this signal. */
   private void giveUp(Process process, String why) {
     givenUp = givenUp.or(() -> Optional.of(why));
     try {
@@ -251,7 +253,7 @@ final class ResticProcess {
     };
   }
 
-  /** The line that says most. */
+  /** The most informative line. */
   private String complaint() {
     List<String> lines = errors.toString().lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
     return shortened(lines.stream().filter(each -> each.startsWith("Fatal: ")).findFirst()

@@ -40,7 +40,7 @@ class ResticTest {
     assertThat(snapshots).hasSize(1);
     assertThat(restic.run("dump", snapshots.getFirst().getId(), "dump")).isEqualTo("x");
 
-    // This password is blanked in restic's own text.
+    // This password is masked in restic's own message.
     assertThatThrownBy(new Restic(restic.target().toBuilder().setPassword("wrong").build(), Restic.Folders.NONE)::openOrCreate)
         .hasMessage("target offsite: the repository at " + folder + " has another password")
         .isInstanceOfSatisfying(Restic.Failure.class,

@@ -8,8 +8,8 @@ import io.grpc.MethodDescriptor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gives each gRPC call a deadline of its own, unless it has one. The deadline of a stub starts when the stub is made, so a stub
- * that is kept fails all its later calls.
+ * Gives each gRPC call its own deadline, unless it has one. A stub's deadline starts when the stub is created, so a long-lived
+ * stub fails all its later calls.
  */
 public record CallDeadline(int seconds) implements ClientInterceptor {
 

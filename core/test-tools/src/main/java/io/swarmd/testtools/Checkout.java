@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /** Finds the repository's files from a test of any module. */
 public final class Checkout {
 
-  /** The top folder. Tests run in their module's folder, which is somewhere below it. */
+  /** The top directory. Tests run in their module's directory, which is somewhere below it. */
   public static final Path ROOT = above(Path.of("").toAbsolutePath());
 
   private Checkout() {}
@@ -19,7 +19,7 @@ public final class Checkout {
     return ROOT.resolve(path);
   }
 
-  /** The folders of all modules, as the root pom lists them. */
+  /** The directories of all modules, as the root pom lists them. */
   public static List<String> modules() {
     try {
       return Pattern.compile("<module>(.*)</module>").matcher(Files.readString(file("pom.xml"))).results()

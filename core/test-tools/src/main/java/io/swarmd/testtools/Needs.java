@@ -24,7 +24,7 @@ public @interface Needs {
   /** Names of programs, looked for in the search path. */
   String[] value();
 
-  /** Asked by JUnit. */
+  /** Evaluated by JUnit. */
   final class Condition implements ExecutionCondition {
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext test) {

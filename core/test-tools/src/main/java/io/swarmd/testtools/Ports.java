@@ -12,11 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Hands out TCP ports for servers that must know their port before they listen, or that come back at the same port. Other servers
- * bind port 0 and ask for the number.
+ * Allocates TCP ports for servers that must know their port before they listen, or that restart on the same port. Other servers
+ * bind port 0.
  *
- * <p>A port that the kernel chose is free for anybody once it is closed. These ports lie outside the range from which the kernel
- * chooses. Each process takes them from blocks of its own, so tests in other processes do not get them either.
+ * <p>An ephemeral port is free for anybody once it is closed, so these ports are outside the ephemeral range. Each process
+ * allocates from its own blocks, so tests in other processes do not get them either.
  */
 public final class Ports {
 

@@ -18,7 +18,7 @@ public final class PropertySeeds implements AroundPropertyHook {
   static final String FACTOR = "property.factor";
 
   private static final String FIXED_SEED = "1";
-  /** jqwik's own default, which a hook cannot ask for. */
+  /** jqwik's own default, which a hook cannot query. */
   private static final int DEFAULT_TRIES = 1000;
 
   @Override

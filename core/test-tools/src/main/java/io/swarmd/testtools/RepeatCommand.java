@@ -18,7 +18,7 @@ final class RepeatCommand {
         options);
   }
 
-  /** Test classes lie in {@code MODULE/target/test-classes}. */
+  /** Test classes are in {@code MODULE/target/test-classes}. */
   static Path moduleFolder(Class<?> type) {
     return Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString())).resolve("../..").normalize();
   }

@@ -58,7 +58,7 @@ public final class SeedSearch {
       classes.add(Class.forName(name, false, SeedSearch.class.getClassLoader()));
     }
     PrintStream out = System.out;
-    // What the tests print would bury the finds.
+    // Test output would bury the findings.
     System.setOut(new PrintStream(PrintStream.nullOutputStream()));
     SeedSearch search = new SeedSearch(classes, Long.parseLong(arguments[1]), System::nanoTime, out);
     // A search that is stopped early reports, too.

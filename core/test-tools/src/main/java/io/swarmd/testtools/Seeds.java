@@ -3,9 +3,8 @@ package io.swarmd.testtools;
 import java.util.stream.LongStream;
 
 /**
- * Chooses the seeds of a test that runs on simulated time and chance. Such a test has the tag {@link #TAG}, so that
- * {@link SeedSearch} gives it new seeds. {@code -Dsimulation.seed=7} runs one seed, {@code -Dsimulation.seeds=50} the first
- * fifty.
+ * Chooses the seeds of a test that uses simulated time and randomness. Such a test has the tag {@link #TAG}, so that {@link
+ * SeedSearch} gives it new seeds. {@code -Dsimulation.seed=7} runs one seed, {@code -Dsimulation.seeds=50} the first fifty.
  */
 public final class Seeds {
 
@@ -15,7 +14,7 @@ public final class Seeds {
 
   private Seeds() {}
 
-  /** The seeds from 1 to {@code usual}, unless others are asked for. */
+  /** The seeds from 1 to the given default, unless overridden. */
   public static long[] first(int usual) {
     return isOne() ? new long[] {one(0)} : LongStream.rangeClosed(1, number("simulation.seeds", usual)).toArray();
   }
@@ -25,12 +24,12 @@ public final class Seeds {
     return number(SEED, usual);
   }
 
-  /** Whether a single seed is asked for. A test then cannot expect what only some of its seeds bring about. */
+  /** Whether a single seed was requested. A test then cannot expect outcomes that only some seeds produce. */
   public static boolean isOne() {
     return System.getProperty(SEED) != null;
   }
 
-  /** {@link Long#getLong} would take the usual value in place of a mistyped one, and the test would pass. */
+  /** {@link Long#getLong} would use the default for a mistyped value, and the test would pass. */
   private static long number(String property, long usual) {
     return Long.parseLong(System.getProperty(property, Long.toString(usual)));
   }

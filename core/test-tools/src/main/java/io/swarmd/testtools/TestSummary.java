@@ -43,8 +43,8 @@ public final class TestSummary {
   }
 
   /**
-   * Takes the directory of the modules. Optionally takes since when reports count, as older ones are of other runs, and then a
-   * file of {@link #allowedSkips}.
+   * Arguments: the modules' directory; optionally the start time, as older reports are from other runs; and then a file of {@link
+   * #allowedSkips}.
    */
   public static void main(String[] arguments) throws Exception {
     Instant since = arguments.length > 1 ? Instant.parse(arguments[1]) : Instant.MIN;

@@ -13,7 +13,7 @@ import org.opentest4j.TestAbortedException;
 /** Checks that the machine has the programs that a test needs. */
 public final class Tools {
 
-  /** Stands for being root, among names of programs. */
+  /** A pseudo program name that requires root. */
   public static final String ROOT = "root";
 
   private Tools() {}

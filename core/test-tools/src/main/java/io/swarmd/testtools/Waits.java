@@ -7,13 +7,13 @@ import org.awaitility.core.ConditionFactory;
 /** The timeouts of waits in tests. They only end a test that fails, so they are far longer than a busy machine needs. */
 public final class Waits {
 
-  /** How long a test waits for one condition or one answer. */
+  /** How long a test waits for one condition or response. */
   public static final int PATIENCE_SECONDS = 60;
 
   /** The same limit as {@link #PATIENCE_SECONDS}. */
   public static final Duration PATIENCE = Duration.ofSeconds(PATIENCE_SECONDS);
 
-  /** The limit for {@code @Timeout}. A wait that fails ends first, because its message says more. */
+  /** The limit for {@code @Timeout}. A failing wait expires first, as its message is more useful. */
   public static final int TEST_SECONDS = 3 * PATIENCE_SECONDS;
 
   private Waits() {}
@@ -23,7 +23,7 @@ public final class Waits {
     return Duration.ofMillis(Math.min(50 + 50L * attempts, 500));
   }
 
-  /** Begins a wait that lasts {@link #PATIENCE} at most. Awaitility's own ends after 10 s. */
+  /** Starts a wait of at most {@link #PATIENCE}. Awaitility's default is 10 s. */
   public static ConditionFactory await() {
     return Awaitility.await().atMost(PATIENCE);
   }

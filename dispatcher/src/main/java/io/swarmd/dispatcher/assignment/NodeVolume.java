@@ -18,7 +18,7 @@ import java.util.Optional;
 /** A cluster volume as one of its nodes sees it (docs/reference/dispatch/sessions-and-assignments.md, 2.4). */
 public record NodeVolume(VolumeAssignment assignment, State state) {
 
-  /** All volumes that are on the node, or on their way there or back. */
+  /** All volumes that are published on the node, or being published or unpublished. */
   public static List<NodeVolume> of(String nodeId, StoreView view) {
     Optional<Node> node = view.get(Table.NODE, nodeId);
     return view.find(Index.VOLUME_BY_NODE, nodeId).stream()

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * Limits for connections to tasks and calls to nodes.
  *
- * @param open maximum number of connections to tasks through one manager; further ones are refused
+ * @param open maximum number of connections to tasks through one manager; further ones are rejected
  * @param calls the same for the manager's own calls to nodes
  * @param opening how long a node may take to open a connection
  * @param connecting how much of that time the leader waits for a node that has not connected to it yet

@@ -63,9 +63,9 @@ final class ConnectionRequester {
   }
 
   /**
-   * Opens a connection and returns its id. If it is refused, ends the client and returns empty.
+   * Opens a connection and returns its id. If rejected, closes the client and returns empty.
    *
-   * @param byNode the other manager that asks; empty if the request comes from this machine
+   * @param byNode the requesting manager; empty if the request is local
    */
   Optional<String> open(ToTask message, Connection.End<FromTask> client, Optional<String> byNode, Optional<User> user) {
     ToCase kind = message.getOpen().getToCase();
@@ -152,7 +152,7 @@ final class ConnectionRequester {
 
     private Reachability() {}
 
-    /** Why the task cannot be reached, with advice for the user; empty if nothing speaks against it. */
+    /** Why the task cannot be reached, with advice for the user; empty if there is no known reason. */
     static Optional<Status> obstacle(Task task, StoreView view) {
       String name = TaskName.of(task);
       if (task.getNodeId().isEmpty()) {

@@ -40,7 +40,7 @@ final class Connections {
     this.limits = limits;
   }
 
-  /** Adds a connection that waits for its node, and returns its id. Refuses it and returns empty if there are too many. */
+  /** Adds a connection that waits for its node, and returns its id. Rejects it and returns empty if there are too many. */
   Optional<String> begin(String nodeId, String share, ToTask opening, Connection.End<FromTask> client) {
     String id = ObjectId.next(environment.random());
     if (!add(id, new Connection(nodeId, share, opening, client, environment::monotonicNanos))) {
@@ -83,7 +83,7 @@ final class Connections {
     remove(id).ifPresent(connection -> connection.end(why));
   }
 
-  /** Starts the time limit for the node, which has now been asked. */
+  /** Starts the timeout for the node, which has now been notified. */
   void expect(String id) {
     loop.schedule(limits.opening(), () -> find(id).filter(Connection::isWaiting).ifPresent(late -> end(id, NOT_OPENED)));
   }

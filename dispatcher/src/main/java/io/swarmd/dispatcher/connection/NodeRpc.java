@@ -52,7 +52,9 @@ public final class NodeRpc {
     this.requester = requester;
   }
 
-  /** Returns all that the node's handler writes. Fails with a gRPC status if the node cannot be reached, refuses or is late. */
+  /**
+   * Returns the output of the node's handler. Fails with a gRPC status if the node is unreachable, rejects the call or times out.
+   */
   public CompletableFuture<ByteString> call(OpenConnection request, Duration timeout) {
     Queue<ByteString> output = new ConcurrentLinkedQueue<>();
     Call call = new Call(request, (message, next) -> {
@@ -94,7 +96,7 @@ public final class NodeRpc {
     });
   }
 
-  /** Parses the answer to a {@link #call}; throws a gRPC status if it is malformed. */
+  /** Parses the response to a {@link #call}; throws a gRPC status if it is malformed. */
   public static <T> T parse(Parser<T> parser, ByteString answer) {
     try {
       return parser.parseFrom(answer);
@@ -106,7 +108,7 @@ public final class NodeRpc {
   /** A stream that has not begun yet. */
   public interface Relay {
 
-    /** Asks the node. The result completes when the stream has ended, for whatever reason. */
+    /** Calls the node. The result completes when the stream has ended, for whatever reason. */
     CompletableFuture<Void> start();
   }
 

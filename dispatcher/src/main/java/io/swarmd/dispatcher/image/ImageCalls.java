@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface ImageCalls {
 
-  /** Returns the answer that the call's message names. Fails with a gRPC status if the node cannot be reached or refuses. */
+  /** Returns the response type that the call specifies. Fails with a gRPC status if the node is unreachable or rejects it. */
   CompletableFuture<ByteString> ask(String nodeId, ImageCall call, Duration limit);
 
   static ImageCalls over(NodeRpc rpc) {

@@ -49,7 +49,7 @@ public final class ImageFinder implements AutoCloseable {
   private static final Duration BRIEF = Duration.ofSeconds(10);
   /** A node may have to save the image first. */
   private static final Duration SAVING = Duration.ofMinutes(10);
-  /** Then the node is told to wait, which shows people the reason. */
+  /** After this the node is told to wait, which shows users the reason. */
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(15);
   private static final Duration FORGET_AFTER = Duration.ofMinutes(10);
   private static final int PERMIT_BYTES = 16;
@@ -69,7 +69,7 @@ public final class ImageFinder implements AutoCloseable {
     private final WantedImage wanted;
     private KnownImage known;
     private long usedNanos;
-    /** Those that go on once the nodes have answered; null while none is asked. */
+    /** Requesters that resume once the nodes respond; null if no query is running. */
     private List<Asker> waiting;
 
     Search(WantedImage wanted, KnownImage known) {
@@ -78,11 +78,11 @@ public final class ImageFinder implements AutoCloseable {
     }
   }
 
-  /** @param wasRefused whether it has just asked the registry in vain */
+  /** @param wasRefused whether its registry pull has just failed */
   private record Asker(
       String taskId, String nodeId, Set<String> failed, boolean wasRefused, CompletableFuture<FindImageResponse> answer) {}
 
-  /** @param secrets makes the permits to read */
+  /** @param secrets generates read permits */
   public ImageFinder(Environment environment, long term, Store store, ImageCalls nodes, RandomGenerator secrets) {
     this.environment = environment;
     this.loop = environment.newLoop("images-" + term);
@@ -91,7 +91,7 @@ public final class ImageFinder implements AutoCloseable {
     this.secrets = secrets;
   }
 
-  /** Answers a node; fails with a gRPC status. */
+  /** Handles a node's request; fails with a gRPC status. */
   CompletableFuture<FindImageResponse> find(String nodeId, FindImageRequest request) {
     CompletableFuture<FindImageResponse> answer = new CompletableFuture<>();
     Object call = new Object();
@@ -129,7 +129,7 @@ public final class ImageFinder implements AutoCloseable {
     proceed(search, asker);
   }
 
-  /** Takes in how the last answer to this task turned out. */
+  /** Records the outcome of the last response to this task. */
   private KnownImage heard(Search search, FindImageRequest request, Asker asker) {
     KnownImage known = search.known.withoutTransfer(asker.taskId());
     boolean isPulling = known.registry() instanceof RegistryState.Pulling pulling && pulling.taskId().equals(asker.taskId());
@@ -180,7 +180,7 @@ public final class ImageFinder implements AutoCloseable {
     }
   }
 
-  /** Not in a rollback: nothing comes after that, so its tasks had better wait. */
+  /** False in a rollback: it has no fallback, so its tasks should wait. */
   private static boolean isInUpdate(String taskId, StoreView view) {
     return view.get(Table.TASK, taskId).flatMap(task -> view.get(Table.SERVICE, task.getServiceId()).filter(service ->
         service.getUpdateStatus().getState() == UpdateStatus.UpdateState.UPDATING
@@ -210,7 +210,7 @@ public final class ImageFinder implements AutoCloseable {
         .setImage(image);
   }
 
-  /** Asks nodes; all that want the image go on together afterwards. */
+  /** Queries nodes; all requesters of the image then resume together. */
   private <T> void whileWaiting(Search search, Asker asker, CompletableFuture<T> question, BiConsumer<T, Throwable> answered) {
     search.waiting = new ArrayList<>(List.of(asker));
     question.whenCompleteAsync((answer, failure) -> {
@@ -246,7 +246,7 @@ public final class ImageFinder implements AutoCloseable {
             ? search.known.withCopy(nodeId, image) : search.known.withoutCopy(nodeId));
   }
 
-  /** Tells the source who may read, and then the reader. */
+  /** Authorizes the reader at the source, then notifies the reader. */
   private void offer(Search search, Asker asker, String nodeId) {
     ImageDescription image = search.known.offer(nodeId).orElseThrow();
     boolean stillReceives = !search.known.copies().containsKey(nodeId);
@@ -259,7 +259,7 @@ public final class ImageFinder implements AutoCloseable {
         .setImageDigest(image.getDigest()).setPermit(permit).setPlace(place(asker.nodeId())).setStillReceives(stillReceives))
         .build();
     new NodeQuery<>(call, ImageServer.parser(), BRIEF).ask(nodeId, nodes).whenCompleteAsync((server, failure) -> {
-      // Managers carry few images at a time. If they carried one that has not arrived, each could wait for the other.
+      // Managers relay few images at a time. Relaying one that has not arrived yet could deadlock.
       boolean isServed = failure == null && !(stillReceives && server.getAddress().isEmpty());
       if (isServed && asker.answer().complete(found(
           source(nodeId, image, store.view()).setPermit(permit).setAddress(server.getAddress()).setPlace(place(nodeId))))) {
@@ -279,7 +279,7 @@ public final class ImageFinder implements AutoCloseable {
     return store.view().get(Table.NODE, nodeId).map(NodeItem::of).orElse(NetworkNode.getDefaultInstance());
   }
 
-  /** A tag keeps its meaning for a service as long as that exists. */
+  /** A tag stays resolved for a service as long as that exists. */
   private void forgetOld(StoreView view) {
     long now = environment.monotonicNanos();
     searches.values().removeIf(search -> search.waiting == null && now - search.usedNanos > FORGET_AFTER.toNanos()
@@ -299,7 +299,7 @@ public final class ImageFinder implements AutoCloseable {
         Status.UNAVAILABLE.withDescription("another manager leads now").asRuntimeException()));
   }
 
-  /** What the states of tasks say of images. Pure functions. */
+  /** Derives image state from task states. Pure functions. */
   static final class Progress {
 
     private Progress() {}
@@ -319,7 +319,7 @@ public final class ImageFinder implements AutoCloseable {
       return copies;
     }
 
-    /** Takes in which nodes have received the image since, gave up, or went away. */
+    /** Records which nodes have since received the image, given up, or disappeared. */
     static KnownImage of(KnownImage known, StoreView view) {
       KnownImage next = known;
       for (String nodeId : known.copies().keySet()) {

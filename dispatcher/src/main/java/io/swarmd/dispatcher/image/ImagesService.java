@@ -136,7 +136,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
         respond(answer, ListImagesResponse.newBuilder().addAllNodes(failure == null ? lists : List.of()).build(), failure));
   }
 
-  /** The lists of all nodes that run containers, by name. Those that cannot be asked have an error instead. */
+  /** The lists of all nodes that run containers, by name. Those that cannot be queried have an error instead. */
   public CompletableFuture<List<NodeImages>> list() {
     StoreView view = store.view();
     NodeQuery<NodeImages> query = new NodeQuery<>(
@@ -167,7 +167,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
     return status.getDescription() == null ? status.getCode().toString() : status.getDescription();
   }
 
-  /** Why a node is not asked; empty if it has no images at all. */
+  /** Why a node is not queried; empty if it has no images at all. */
   private static Optional<String> obstacle(Node node) {
     if (NetworkCarrier.runsProcesses(node.getDescription())) {
       return Optional.empty();
@@ -201,7 +201,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
     }
   }
 
-  /** Returns the images that went, or an error. */
+  /** Returns the removed images, or an error. */
   public CompletableFuture<NodeImages> remove(NodeImages chosen) {
     RemoveImages ids = RemoveImages.newBuilder().addAllIds(chosen.getImagesList().stream().map(StoredImage::getId).toList())
         .build();

@@ -12,12 +12,12 @@ import java.util.function.Consumer;
 /**
  * The leader's state for an image that some task waits for. Immutable.
  *
- * @param copies the nodes that have it, with what they said of it; nothing yet if that is only known from their tasks
- * @param spare what nodes have under the tag: used only if the registry does not give the image
- * @param transfers from node to node, by the task that waits for the end
- * @param silent the nodes that serve nobody while they still receive
- * @param registry what is going on between the registry and one of the nodes
- * @param askedNanos when all nodes were last asked for it
+ * @param copies the nodes that have it, with their descriptions; empty ones if only inferred from their tasks
+ * @param spare the nodes' images under the tag: used only if the registry pull fails
+ * @param transfers from node to node, by the waiting task
+ * @param silent the nodes that cannot serve while still receiving
+ * @param registry the state of the registry pull
+ * @param askedNanos when all nodes were last queried
  */
 record KnownImage(Map<String, ImageDescription> copies, Map<String, ImageDescription> spare, Map<String, Transfer> transfers,
     Set<String> silent, RegistryState registry, OptionalLong askedNanos) {
@@ -28,7 +28,7 @@ record KnownImage(Map<String, ImageDescription> copies, Map<String, ImageDescrip
   /** @param image what the source offers */
   record Transfer(String to, String from, ImageDescription image) {}
 
-  /** One node at a time asks the registry for all. */
+  /** One node at a time pulls from the registry for all. */
   sealed interface RegistryState {
 
     record Unasked() implements RegistryState {}
@@ -39,7 +39,7 @@ record KnownImage(Map<String, ImageDescription> copies, Map<String, ImageDescrip
     /**
      * @param failures in a row
      * @param isFinal whether the registry has no image of this name
-     * @param againNanos when it may be asked again
+     * @param againNanos when it may be retried
      */
     record Failed(String reason, int failures, boolean isFinal, long againNanos) implements RegistryState {}
   }

@@ -39,10 +39,10 @@ import java.util.stream.Stream;
 public final class NodeImageLookup implements ImageLookup {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  /** An update may ask the registry once and all nodes twice, within the 20 s that the Docker API waits for it. */
+  /** An update may query the registry once and all nodes twice, within the 20 s that the Docker API waits for it. */
   private static final Duration ALL_NODES_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration REGISTRY_TIMEOUT_IN_CREATE = Duration.ofSeconds(3);
-  /** For so long, no call waits again for a registry that did not answer within its timeout. */
+  /** How long calls skip a registry after it timed out. */
   private static final Duration SILENCE_REMEMBERED = Duration.ofMinutes(1);
 
   private final Environment environment;
@@ -68,7 +68,7 @@ public final class NodeImageLookup implements ImageLookup {
     return search(spec, managerId, false).map(Search::findMissing).orElseGet(NodeImageLookup::nothing);
   }
 
-  /** Empty if no node can be asked. */
+  /** Empty if no node can be queried. */
   private Optional<Search> search(ServiceSpec spec, String managerId, boolean isNew) {
     StoreView view = store.view();
     return view.get(Table.NODE, managerId).filter(NodeImageLookup::asksRegistries)
@@ -94,13 +94,13 @@ public final class NodeImageLookup implements ImageLookup {
     return new NodeQuery<>(ImageCall.newBuilder().setDescribe(request).build(), ImageDescription.parser(), timeout);
   }
 
-  /** The questions for one spec. */
+  /** The queries for one spec. */
   private final class Search {
 
     private final ServiceSpec spec;
     private final ContainerSpec container;
     private final String managerId;
-    /** Asks the registry: the manager, or another node if that has no Engine. */
+    /** Queries the registry: the manager, or another node if that has no Engine. */
     private final String firstNodeId;
     private final boolean isNew;
     private final StoreView view;
@@ -130,7 +130,7 @@ public final class NodeImageLookup implements ImageLookup {
           : result(ResolvedImage.newBuilder().setReference(container.getImage()).setDigest(answer.getDigest()).build()));
     }
 
-    /** @param isRefused false if the registry was silent, and so may still give the image to a task */
+    /** @param isRefused false if the registry did not respond, so a task may still pull the image */
     private CompletableFuture<Optional<ResolvedImage>> resolveWithoutRegistry(ImageDescription own, boolean isRefused) {
       if (TagChoice.isOwnBuild(own)) {
         return result(byId(own));
@@ -210,7 +210,7 @@ public final class NodeImageLookup implements ImageLookup {
       return describing(reference, ALL_NODES_TIMEOUT).askAll(NodeQuery.askable(view).stream().map(Node::getId).toList(), nodes);
     }
 
-    /** The answer is empty if none came. */
+    /** The result is empty if there was no response. */
     private CompletableFuture<RegistryAnswer> askRegistry(String reference) {
       NodeQuery<RegistryAnswer> query = registryQuery(reference, isNew ? REGISTRY_TIMEOUT_IN_CREATE : TIMEOUT);
       Silence silence = new Silence(ImageName.of(reference).host(), query.limit());

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Sends one call about images to one or many nodes.
  *
- * @param <T> the type of the answer
+ * @param <T> the response type
  */
 record NodeQuery<T extends Message>(ImageCall call, Parser<T> answers, Duration limit) {
 
@@ -36,7 +36,7 @@ record NodeQuery<T extends Message>(ImageCall call, Parser<T> answers, Duration 
     return nodes.ask(nodeId, call, limit).thenApply(answer -> NodeRpc.parse(answers, answer));
   }
 
-  /** What a node answered, or why it did not. */
+  /** A node's response or failure. */
   record Outcome<T>(T answer, Throwable failure) {
 
     boolean isAnswer() {
@@ -44,7 +44,7 @@ record NodeQuery<T extends Message>(ImageCall call, Parser<T> answers, Duration 
     }
   }
 
-  /** Asks many nodes; completes when each has answered or failed. */
+  /** Queries many nodes; completes when each has responded or failed. */
   CompletableFuture<Map<String, Outcome<T>>> askAll(Collection<String> nodeIds, ImageCalls nodes) {
     return NodeRpc.callEach(nodeIds, nodeId -> ask(nodeId, nodes).handle(Outcome::new));
   }

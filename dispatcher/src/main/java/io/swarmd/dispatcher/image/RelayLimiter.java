@@ -12,11 +12,11 @@ import java.util.Queue;
  */
 final class RelayLimiter {
 
-  /** One image on its way to one node. */
+  /** One image being relayed to one node. */
   record Journey(String nodeId, String imageDigest) {}
 
   private final int most;
-  /** How many parts of each image are on their way. */
+  /** How many parts of each image are in flight. */
   private final Map<Journey, Integer> going = new HashMap<>();
   private final Map<Journey, Queue<Runnable>> waiting = new LinkedHashMap<>();
 

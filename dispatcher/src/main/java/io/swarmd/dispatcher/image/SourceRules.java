@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** Decides where a node gets an image (docs/reference/dispatch/images.md, 13.1). Pure functions. */
 final class SourceRules {
 
-  /** Through managers, more at a time would take no less time. */
+  /** More concurrent readers through managers would not be faster. */
   private static final int READERS_MAX = 2;
   private static final Duration ASK_NODES_AGAIN = Duration.ofSeconds(10);
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(10);
@@ -35,14 +35,14 @@ final class SourceRules {
     /** It gets the image from this node. */
     record Take(String nodeId) implements Step {}
 
-    /** This node has to say first what it has. */
+    /** This node must describe its image first. */
     record Describe(String nodeId) implements Step {}
 
     record AskAllNodes() implements Step {}
 
     record AskRegistry() implements Step {}
 
-    /** The registry does not help: the copies of nodes count from now on. */
+    /** The registry failed: fall back to the nodes' copies. */
     record UseSpare() implements Step {}
 
     /** @param waitsFor the nodes that are getting the image first; empty if there is another reason */
@@ -81,9 +81,9 @@ final class SourceRules {
 
   /**
    * The step for a task of an update. Its predecessor may have stopped, so it does not wait for the registry: it fails, and the
-   * update pauses or rolls back. It asks once itself, because its login may be another one, or the cause be gone.
+   * update pauses or rolls back. It tries once itself, because its login may differ, or the cause be gone.
    *
-   * @param hasAsked whether the registry has just refused this task
+   * @param hasAsked whether the registry has just rejected this task
    */
   static Step inUpdate(Step usual, boolean hasAsked) {
     String reason = switch (usual) {
@@ -104,7 +104,7 @@ final class SourceRules {
             LONGEST_WAIT_SECONDS);
   }
 
-  /** No node gives the image. */
+  /** No node can serve the image. */
   private static Step elsewhere(KnownImage image, boolean isPinned, long nowNanos) {
     if (!(image.registry() instanceof RegistryState.Failed failure)) {
       return new Step.AskRegistry();
@@ -118,7 +118,7 @@ final class SourceRules {
     if (nowNanos - failure.againNanos() >= 0) {
       return new Step.AskRegistry();
     }
-    // An image with a digest was somewhere, and its node may come back. A tag that nobody knows may be a typing error.
+    // An image with a digest existed somewhere, and its node may return. An unknown tag may be a typo.
     String reason = "no node has it, and the registry answered: " + failure.reason();
     if (failure.isFinal() && !isPinned) {
       return new Step.Fail(reason);
@@ -180,7 +180,7 @@ final class SourceRules {
     return fed;
   }
 
-  /** What is known of the registry after it refused. A registry with a limit is left in peace for longer. */
+  /** The registry's state after a failure. A rate limit causes a longer backoff. */
   static RegistryState.Failed failure(RegistryState before, String reason, long nowNanos) {
     int failures = 1 + failures(before);
     RegistryRefusal refusal = RegistryRefusal.of(reason);
@@ -190,7 +190,7 @@ final class SourceRules {
         nowNanos + (pause.compareTo(LONGEST_PAUSE) < 0 ? pause : LONGEST_PAUSE).toNanos());
   }
 
-  /** How often the registry has refused in a row. */
+  /** The number of consecutive registry failures. */
   static int failures(RegistryState registry) {
     return switch (registry) {
       case RegistryState.Unasked unasked -> 0;

@@ -39,7 +39,7 @@ final class TagChoice {
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
-  /** The copies that count without asking the registry: those of a manager's own build with a plain name. */
+  /** The copies used without querying the registry: those of a manager's own build with a plain name. */
   static Map<String, ImageDescription> beforeRegistry(String reference, Map<String, ImageDescription> found, StoreView view) {
     Map<String, ImageDescription> preferred = preferred(found, view);
     boolean isOfManager = preferred.entrySet().stream()

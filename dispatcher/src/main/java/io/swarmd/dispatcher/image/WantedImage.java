@@ -42,7 +42,7 @@ record WantedImage(String reference, Optional<Version> version, String architect
     return new WantedImage(reference, isPinned ? Optional.empty() : Optional.of(Version.of(task)), architecture);
   }
 
-  /** No registry can be asked for an id. */
+  /** Registries cannot be queried by id. */
   static boolean isId(String reference) {
     return reference.startsWith(ID);
   }
@@ -55,7 +55,7 @@ record WantedImage(String reference, Optional<Version> version, String architect
     return version.isEmpty();
   }
 
-  /** Whether a task was told to run the same image, on whatever architecture. */
+  /** Whether a task specifies the same image, on any architecture. */
   boolean isOf(Task task) {
     String image = ResolvedImages.pullReference(task.getSpec().getContainer());
     return version.map(own -> own.equals(Version.of(task))).orElseGet(() -> image.equals(reference)

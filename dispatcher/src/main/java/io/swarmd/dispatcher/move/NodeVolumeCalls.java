@@ -12,13 +12,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks nodes for their local volumes. Thread-safe. */
+/** Queries nodes for their local volumes. Thread-safe. */
 public record NodeVolumeCalls(NodeRpc rpc) {
 
   private static final Duration LISTING = Duration.ofSeconds(10);
   private static final Duration REMOVAL = Duration.ofSeconds(50);
 
-  /** Returns each node's answer by its id. A node that fails has the reason in it. */
+  /** Returns each node's response by its id. That of a failed node has the reason. */
   public CompletableFuture<Map<String, NodeVolumes>> ask(List<String> nodeIds, LocalVolumesCall call) {
     return NodeRpc.callEach(nodeIds, nodeId -> rpc.call(
             OpenConnection.newBuilder().setNodeId(nodeId).setLocalVolumes(call).build(), call.getRemove() ? REMOVAL : LISTING)

@@ -120,8 +120,8 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
 
   /**
    * Whether a node's copy is no longer needed. While the node with the data is lost, the old copy is all that is left. While the
-   * slot has a task on the asking node, its copy may be about to become the data. If the slot began anew since the copy was
-   * made, its node never got this data.
+   * slot has a task on the calling node, its copy may be about to become the data. If the slot was reset since the copy was made,
+   * its node never got this data.
    */
   static boolean isStoredElsewhere(SlotVolume volume, String nodeId, StoreView view) {
     boolean byName = VolumeHome.isDataId(volume.getDataId());

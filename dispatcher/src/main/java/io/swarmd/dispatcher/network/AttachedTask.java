@@ -87,7 +87,7 @@ record AttachedTask(
     List<IngressPort> ports = !NetworkTraits.ingress(attachment.getNetwork()) ? List.of()
         : ingress(task.getEndpoint().getPortsList(), task.getServiceAnnotations()).stream()
             .filter(port -> port.getHostAddressesCount() == 0).toList();
-    // A door only connects to others in the networks of routes.
+    // A proxy only connects to others in the networks of routes.
     boolean isClient = Door.is(task) && !NetworkTraits.ingress(attachment.getNetwork());
     return NetworkEndpoint.newBuilder()
         .setTaskId(task.getId())

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The routes, certificates and settings that doors need. Only nodes with a door get them (docs/reference/routes.md, 2.2). */
+/** The routes, certificates and settings that proxies need. Only nodes with a proxy get them (docs/reference/routes.md, 2.2). */
 final class DoorItems {
 
   private static final Logger log = LoggerFactory.getLogger(DoorItems.class);

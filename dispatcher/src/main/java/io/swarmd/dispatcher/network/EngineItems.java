@@ -27,7 +27,7 @@ final class EngineItems {
     return endpoint.build();
   }
 
-  /** The source addresses of connections that an Engine forwards from virtual IPs. Tasks send their answers to them. */
+  /** The source addresses of connections that an Engine forwards from virtual IPs. Tasks send their replies to them. */
   static List<NetworkEndpoint> balancers(Node node) {
     return NetworkCarrier.of(node) != NetworkCarrier.DOCKER_ENGINE ? List.of() : node.getAttachmentsList().stream()
         .filter(attachment -> NetworkKind.isOverlay(attachment.getNetwork()) && !ipv4(attachment).isEmpty())

@@ -86,7 +86,7 @@ public final class NetworkFeed {
     return topicUpdater.get();
   }
 
-  /** Managers would differ in the version of the same state if each counted only the changes that it was told of. */
+  /** Managers would report different versions for the same state if each counted only the changes it was notified of. */
   private TopicUpdater latest() {
     TopicUpdater updater = topicUpdater();
     updater.advance(changes.orElseThrow().view());
@@ -162,7 +162,7 @@ public final class NetworkFeed {
     }
   }
 
-  /** Ends all streams and refuses new ones, because this manager is stopping. Nodes connect to another one. */
+  /** Ends all streams and rejects new ones, because this manager is stopping. Nodes connect to another one. */
   public void endStreams() {
     loop.execute(() -> {
       ended = true;

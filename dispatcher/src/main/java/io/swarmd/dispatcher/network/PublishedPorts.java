@@ -17,7 +17,7 @@ import java.util.TreeMap;
  */
 final class PublishedPorts {
 
-  /** What one service has to do with a port. */
+  /** One service's use of a port. */
   private static final class Use {
     private Optional<IngressPort> offered = Optional.empty();
     private IngressPort ofTasks = IngressPort.getDefaultInstance();

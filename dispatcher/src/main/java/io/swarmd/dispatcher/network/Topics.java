@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** All topics, the topics that each node needs, and the changes that were not sent yet. */
 final class Topics {
 
-  /** Stands among the networks of a door, so that its node gets {@link #door} for as long as it has one. */
+  /** A pseudo network of a proxy, so that its node gets {@link #door} while it runs one. */
   static final String DOOR = "door/";
 
   private final Map<String, Topic> networks = new HashMap<>();

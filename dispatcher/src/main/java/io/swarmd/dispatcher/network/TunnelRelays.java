@@ -77,7 +77,7 @@ final class TunnelRelays {
     counts.merge(key, by, (before, more) -> before + more == 0 ? null : before + more);
   }
 
-  /** A node that is lost or removed does not answer either, but needs no relay. */
+  /** A lost or removed node does not respond either, but needs no relay. */
   private void checkReports(String nodeId) {
     if (reports.containsKey(nodeId) && nodes.containsKey(nodeId) && nodes.get(nodeId).getReady()) {
       unreachable.add(nodeId);

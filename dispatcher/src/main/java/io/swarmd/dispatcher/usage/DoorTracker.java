@@ -17,12 +17,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Adds up what all doors have counted, for each route and each task (docs/reference/routes.md, 7). Only the usage tracker's loop
- * changes it; any thread may read.
+ * Adds up what all proxies have counted, for each route and each task (docs/reference/routes.md, 7). Only the usage tracker's
+ * loop changes it; any thread may read.
  */
 public final class DoorTracker {
 
-  /** The rate of a task is the mean of 30 s, as that of its processors is. */
+  /** A task's rate is a 30 s average, like its CPU usage. */
   private static final int INTERVALS = 3;
   private static final double NANOS_PER_SECOND = 1e9;
   private static final int SERVER_ERRORS = 4;
@@ -30,16 +30,16 @@ public final class DoorTracker {
 
   private final Environment environment;
   private final Duration expiry;
-  /** By the id of the door's task. */
+  /** By the id of the proxy's task. */
   private final Map<String, Report> doors = new ConcurrentHashMap<>();
-  /** They only grow, also when a door is replaced. */
+  /** They only grow, also when a proxy is replaced. */
   private final Map<String, Counts> totals = new HashMap<>();
 
   /** @param intervals the latest, the oldest first */
   private record Report(long clockNanos, long heardNanos, DoorCounters counters, Map<String, RouteCounters> routes,
       List<Interval> intervals) {}
 
-  /** What a door has counted between two reports. */
+  /** What a proxy has counted between two reports. */
   private record Interval(double seconds, Map<String, Counts> routes, Map<String, Counts> tasks) {}
 
   DoorTracker(Environment environment, Duration expiry) {
@@ -47,7 +47,7 @@ public final class DoorTracker {
     this.expiry = expiry;
   }
 
-  /** Returns the totals of the tasks that this door has. */
+  /** Returns the totals of the tasks that this proxy has. */
   Map<String, Counts> take(String doorId, DoorCounters counters, long clockNanos) {
     Optional<Report> before = Optional.ofNullable(doors.get(doorId)).filter(last -> clockNanos - last.clockNanos() > 0);
     Map<String, RouteCounters> routes = new HashMap<>();
@@ -90,13 +90,13 @@ public final class DoorTracker {
     return environment.monotonicNanos() - report.heardNanos() > expiry.toNanos();
   }
 
-  /** In the order of their ids, as that of a sum changes its last digits. */
+  /** Sorted by id, as summation order affects the last digits. */
   private List<Report> current() {
     return doors.entrySet().stream().sorted(Map.Entry.comparingByKey()).map(Map.Entry::getValue).filter(door -> !isExpired(door))
         .toList();
   }
 
-  /** The requests that a task gets in a second; NaN if no door has said. */
+  /** A task's requests per second; NaN if no proxy has reported. */
   double rate(String taskId) {
     return current().stream().map(Report::intervals).filter(all -> !all.isEmpty() && all.getLast().tasks().containsKey(taskId))
         .map(all -> all.stream().mapToLong(one -> one.tasks().getOrDefault(taskId, NONE).all()).sum()
@@ -104,12 +104,12 @@ public final class DoorTracker {
         .reduce(Double::sum).orElse(Double.NaN);
   }
 
-  /** Adds the rates of a route, and the problem of a door if the route has none. */
+  /** Adds the rates of a route, and the problem of a proxy if the route has none. */
   public RouteStatus addTo(RouteStatus route) {
     RouteStatus.Builder status = route.toBuilder();
     double weightedMillis = 0;
     List<Report> reports = current();
-    // A door may have got its only request while the program started.
+    // A proxy may have got its only request while the program started.
     boolean answered = reports.stream()
         .anyMatch(door -> door.routes().getOrDefault(route.getName(), RouteCounters.getDefaultInstance()).getAnswered());
     for (Report door : reports) {

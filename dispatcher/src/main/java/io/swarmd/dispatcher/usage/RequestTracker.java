@@ -67,7 +67,7 @@ final class RequestTracker implements RequestCounts {
     this.expiry = expiry;
   }
 
-  /** Takes the counts of a node's own tasks, and answers what it is to read next. */
+  /** Records the counts of a node's own tasks, and returns what it should scrape next. */
   ReportUsageResponse take(String nodeId, ReportUsageRequest report, StoreView view) {
     ReportUsageResponse.Builder answer = ReportUsageResponse.newBuilder();
     Map<String, Optional<Trial>> trials = new HashMap<>();
@@ -84,7 +84,7 @@ final class RequestTracker implements RequestCounts {
     return answer.build();
   }
 
-  /** Takes the totals of tasks, for those whose service goes by the doors. */
+  /** Records the totals of tasks whose service uses proxy counters. */
   void takeFromDoors(Map<String, Counts> totals, StoreView view) {
     totals.forEach((taskId, counts) -> view.get(Table.TASK, taskId).flatMap(task -> view.get(Table.SERVICE, task.getServiceId()))
         .flatMap(Trial::of).filter(Trial::isOfDoors).ifPresent(trial -> take(TaskCounters.newBuilder().setTaskId(taskId)
@@ -117,7 +117,7 @@ final class RequestTracker implements RequestCounts {
     return current(taskId).filter(reading -> reading.problem().isEmpty()).flatMap(Reading::last);
   }
 
-  /** For people: the requests since the task's page was first read in this trial. */
+  /** For display: the requests since the task was first scraped in this trial. */
   Optional<CountedRequests> shown(String taskId) {
     return current(taskId).map(reading -> CountedRequests.newBuilder()
         .setBad((double) reading.grown().bad()).setAll((double) reading.grown().all()).setProblem(reading.problem()).build());

@@ -77,7 +77,7 @@ public final class UsageTracker implements TaskUse {
     this.recent = new RecentUse(environment, EXPIRY);
   }
 
-  /** Takes a node's report. Metrics of tasks that are not the node's are ignored. */
+  /** Records a node's report. Metrics of other nodes' tasks are ignored. */
   public CompletableFuture<ReportUsageResponse> report(String nodeId, ReportUsageRequest report) {
     return CompletableFuture.supplyAsync(() -> {
       take(nodeId, report);
@@ -85,7 +85,7 @@ public final class UsageTracker implements TaskUse {
     }, loop);
   }
 
-  /** For the leader's judgement of new versions. */
+  /** For the leader's canary analysis. */
   public RequestCounts requests() {
     return requests;
   }
@@ -135,7 +135,7 @@ public final class UsageTracker implements TaskUse {
     }
   }
 
-  /** Every metric has changed since the last step. Without metrics and curves there is no timer. */
+  /** Every metric has changed since the last step. Without metrics or history there is no timer. */
   private void step() {
     scheduled = false;
     requests.forgetExpired();

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The leader, a store with ten nodes, and what these say of their images. */
+/** The leader, a store with ten nodes, and their scripted images. */
 class ImageFinderTest {
 
   private static final String PINNED = "myapp:1@sha256:built";
@@ -152,7 +152,7 @@ class ImageFinderTest {
     assertThat(nodes.permits).isEmpty();
   }
 
-  /** Where managers carry the bytes, each copy serves two at a time, and whoever has received serves, too. */
+  /** When managers relay, each copy serves two readers at a time, and finished readers serve too. */
   @Test
   void nodesThatHaveReceivedServeOthers() {
     nodes.put("n1", PINNED, ScriptedNodes.image("built", false, 1));

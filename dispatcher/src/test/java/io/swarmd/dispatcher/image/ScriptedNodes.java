@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Nodes with images, as the leader asks them. */
+/** Fake nodes that respond to the leader's image queries. */
 final class ScriptedNodes implements ImageCalls {
 
   /** By node and reference. */
@@ -27,7 +27,7 @@ final class ScriptedNodes implements ImageCalls {
   /** The nodes that serve others themselves, also while they receive. */
   final Set<String> direct = new HashSet<>();
   final Set<String> away = new HashSet<>();
-  /** What the registry tells each node. It is silent for the others. */
+  /** The registry's response per node. Other nodes get none. */
   final Map<String, RegistryAnswer> registry = new HashMap<>();
 
   /** An image with the same id on each node that has it. */

@@ -146,9 +146,9 @@ public final class EarlyElection {
   }
 
   /**
-   * The answer to a candidate.
+   * The response to a candidate.
    *
-   * @param reply Ratis' reply; before a vote, it may refuse only because of a leader that has ended
+   * @param reply Ratis' reply; in a pre-vote, it may be negative only because of a leader that has exited
    */
   public RequestVoteReplyProto answer(RequestVoteRequestProto request, RequestVoteReplyProto reply)
       throws InterruptedException {
@@ -326,7 +326,7 @@ public final class EarlyElection {
 
     private LivenessPort() {}
 
-    /** Whether the machine answers that nobody listens on the port; false when that cannot be determined. */
+    /** Whether the host refuses connections to the port; false when that cannot be determined. */
     static boolean isClosed(String address) {
       HostAndPort target = HostAndPort.parse(address);
       try (Socket socket = new Socket()) {

@@ -75,7 +75,7 @@ public final class LeadershipCheck {
     appenders.add(appender);
   }
 
-  /** The follower of this appender has answered. */
+  /** The follower of this appender has responded. */
   void answered(StreamAppender appender) {
     waiting.removeIf(asked -> {
       boolean sure = majorityAnswered(appender.getServer(), asked.at());

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 final class AddressShares {
 
-  /** What objects beyond their share wait for, beside an address. */
+  /** Objects over their share wait for this as well as an address. */
   static final String POLICY = "policy";
 
   private final Book book;
@@ -35,7 +35,7 @@ final class AddressShares {
     this.book = book;
   }
 
-  /** Decides a service or one of its tasks, and takes the decision back if it gives the team more than its share. */
+  /** Allocates for a service or one of its tasks, and rolls back if that exceeds the team's share. */
   <T> Verdict<T> limit(Subject subject, String serviceId, StoreView view, Supplier<Verdict<T>> decision) {
     Optional<Policy> policy = Teams.policy(view).filter(found -> found.message().getTeamsCount() > 1);
     Optional<Team> team = policy.flatMap(_ -> teamOf(serviceId, view));
@@ -63,7 +63,7 @@ final class AddressShares {
   /** The new address is already counted as held, and not as free. */
   private boolean isBeyondShare(Optional<Team> team, AllocatedNetwork network, StoreView view) {
     long free = network.free(AddressFamily.IPV4) + 1;
-    // Most networks are so empty that nobody has to count.
+    // Most networks are empty enough to skip counting.
     return !Share.allowsMore(network.taken(AddressFamily.IPV4) - 1, free)
         && !Share.allowsMore(book.addressesByService(network.network().getId()).entrySet().stream()
             .filter(held -> teamOf(held.getKey(), view).equals(team)).mapToLong(held -> held.getValue()).sum() - 1, free);

@@ -113,8 +113,8 @@ final class JobReconciler {
   }
 
   /**
-   * A run that has timed out gets no more attempts. A run by a schedule loses its restart policy when the service is updated,
-   * while its tasks still have theirs.
+   * A timed-out run is not retried. A scheduled run loses its restart policy when the service is updated, while its tasks keep
+   * theirs.
    */
   private static boolean retriesNothing(Service job) {
     return TimeLimit.isExceeded(job)
@@ -191,7 +191,7 @@ final class JobReconciler {
     writes.add(Writes.create(made));
   }
 
-  /** Earlier runs by a schedule stay as history, as the earlier tasks of other services do. */
+  /** Earlier scheduled runs are kept as history, like the earlier tasks of other services. */
   private static Collection<Task> ofInterest(Service job, Collection<Task> tasks) {
     return job.hasScheduledRuns()
         ? tasks.stream().filter(task -> Iteration.of(job).counts(task) || TaskStates.wanted(task)).toList() : tasks;

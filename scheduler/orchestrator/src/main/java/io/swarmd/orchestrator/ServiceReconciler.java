@@ -93,7 +93,7 @@ final class ServiceReconciler {
     }
   }
 
-  /** Starts the tasks that waited for other services, except those that an update made beside an older task. */
+  /** Starts the tasks that waited for dependencies, except those that an update created alongside an older task. */
   private void letGo(Service service, Collection<Task> tasks) {
     if (service.getWaitsForOthers()) {
       return;
@@ -110,7 +110,7 @@ final class ServiceReconciler {
     });
   }
 
-  /** A service that had a schedule has tasks of its runs. Once these are leaving, it is looked at again. */
+  /** Removes the tasks of past runs from a service that had a schedule. The service is then reconciled again. */
   private boolean removeRuns(String serviceId, Collection<Task> tasks) {
     LinkedHashSet<Slot> slots = tasks.stream().filter(ServiceReconciler::isOfRun).map(Slot::of)
         .collect(Collectors.toCollection(LinkedHashSet::new));
@@ -155,7 +155,7 @@ final class ServiceReconciler {
 
   private void global(Service service, Collection<Task> tasks, StoreView view, Instant now) {
     String id = service.getId();
-    // Tasks on nodes that are left out are shut down, as those on removed nodes are.
+    // Tasks on excluded nodes are shut down, like those on removed nodes.
     List<Node> nodes = view.all(Table.NODE).stream().filter(new ServiceConstraints(Teams.constraints(service, view))::met)
         .toList();
     GlobalPlan plan = TaskSetPlans.global(service, nodes, tasks, slot -> slots.updatable(service, slot));

@@ -153,8 +153,8 @@ final class SlotReconciler {
   }
 
   /**
-   * If the failed task gets no replacement, its result is the final one of the slot. Tasks that an update made later and
-   * stopped again do not count.
+   * If the failed task gets no replacement, its result is final for the slot. Tasks that an update later created and stopped are
+   * ignored.
    */
   private void restart(Service service, Slot slot, RestartPlan plan, List<Task> younger, StoreView view, Instant now) {
     boolean lastWord = plan.replacement().isEmpty() && younger.stream().noneMatch(TaskStates::wanted);
@@ -162,8 +162,8 @@ final class SlotReconciler {
   }
 
   /**
-   * The tasks that an update made in this slot after the failed ones. If one of them should run, a replacement would be one too
-   * many. A prepared task is one of them whatever its time says, as a clock may have been set back.
+   * The tasks that an update created in this slot after the failed ones. If one of them should run, no replacement is needed. A
+   * prepared task is included regardless of its timestamp, as a clock may have been set back.
    */
   private static List<Task> younger(List<Task> failed, Collection<Task> tasks) {
     Instant made = failed.stream().map(TaskTime::made).max(Comparator.naturalOrder()).orElseThrow();

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Updates of a global service whose tasks some nodes refuse, for example because they do not support its networks. */
+/** Updates of a global service whose tasks some nodes reject, for example because they do not support its networks. */
 class UpdateWithRefusingNodesTest {
 
   private static final String REFUSING = "n1";

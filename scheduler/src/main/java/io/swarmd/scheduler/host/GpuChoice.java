@@ -11,11 +11,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Chooses GPUs for the label {@code swarmd.gpus} (docs/reference/scheduling/nodes.md, 2.9). A task may have those of the tasks
- * that it replaces. Otherwise an update with the order start-first would wait for ever, and with stop-first another task could
- * take them.
+ * Selects GPUs for the label {@code swarmd.gpus} (docs/reference/scheduling/nodes.md, 2.9). A task may reuse the GPUs of the
+ * tasks it replaces. Otherwise a start-first update would wait forever, and with stop-first another task could take them.
  *
- * @param counted empty for tasks that need no choice
+ * @param counted empty for tasks that need no selection
  */
 public record GpuChoice(List<GpuRequest> counted, String serviceId, long slot) {
 

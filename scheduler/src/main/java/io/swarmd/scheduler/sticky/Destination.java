@@ -23,18 +23,18 @@ public sealed interface Destination {
   String nodeId();
 
   /**
-   * What a task copies before it starts.
+   * The data that a task copies before it starts.
    *
    * @param mounts as in {@code Task.copy_mounts}
    */
   record Copy(String sourceId, List<Integer> mounts) {}
 
-  /** What the task has to copy; empty if its data is where it goes. */
+  /** The data to copy; empty if it is already at the destination. */
   default Optional<Copy> copy() {
     return Optional.empty();
   }
 
-  /** To any node, as it has no data yet. */
+  /** Any node, as the task has no data yet. */
   record Anywhere() implements Destination {
     @Override
     public String nodeId() {
@@ -43,9 +43,9 @@ public sealed interface Destination {
   }
 
   /**
-   * To the node that has the data or is to get it, if it fits there.
+   * The node that has or will receive the data, if the task fits there.
    *
-   * @param because ends "the node, which"
+   * @param because reason shown in the task's error, after "which"
    */
   record Home(String nodeId, String because, Optional<Copy> copy) implements Destination {
 
@@ -69,7 +69,7 @@ public sealed interface Destination {
     }
   }
 
-  /** To any other node than the drained one that has the data. */
+  /** Any node except the drained one that has the data. */
   record Away(Copy from) implements Destination {
     @Override
     public String nodeId() {
@@ -82,10 +82,10 @@ public sealed interface Destination {
     }
   }
 
-  /** Nowhere, as the node that has the data is not to be had, or a backup needs the data at rest. */
+  /** No node: the one with the data is unavailable, or a backup needs the data unchanged. */
   record Absent(String nodeId, String error) implements Destination {}
 
-  /** Nowhere, until another task with its data has stopped on this node, or has copied the data there. */
+  /** No node until another task with the same data has stopped on this node, or has copied the data there. */
   record Occupied(String nodeId, String taskId) implements Destination {}
 
   static Sticky mode(Task task, StoreView view) {
@@ -97,7 +97,7 @@ public sealed interface Destination {
     return new TaskData(task, mode, view).destination();
   }
 
-  /** The node comes early, as the docker command line shows 30 characters. */
+  /** The node name comes early, as the docker CLI shows only 30 characters. */
   static String waitsFor(String node, String because, String why) {
     return ReasonCode.WAITING + " for " + node + ", which " + because + ": " + why;
   }

@@ -34,7 +34,7 @@ import java.util.Set;
  */
 public final class StickyTasks {
 
-  /** A task with the label that its service has now, and where it may go. */
+  /** A task with its service's current sticky mode and its destination. */
   public record Decided(Task task, Sticky mode, Destination destination) {
 
     /** The task as it is assigned. */
@@ -43,7 +43,7 @@ public final class StickyTasks {
           assigned.toBuilder().setCopyFromNodeId(copy.sourceId()).addAllCopyMounts(copy.mounts()).build()).orElse(assigned);
     }
 
-    /** Adds to the unit that assigns the task: nothing has changed meanwhile, and the homes are stored. */
+    /** Extends the assignment unit to require that nothing has changed meanwhile, and to store the homes. */
     public Unit guard(Unit placement, Node chosen, StoreView view) {
       List<VolumeHome> volumes = Homes.of(task, view);
       List<Unit.Write> writes = new ArrayList<>();
@@ -95,7 +95,7 @@ public final class StickyTasks {
       }
       case Task task when !tasks.isEmpty() -> {
         touch(slotOf(task));
-        // Only a task that ends or is to end gets out of the way of those that share its volumes.
+        // Only a terminated or stopping task unblocks those that share its volumes.
         if (change instanceof Change.Deleted<?> || TaskStates.terminal(task) || !TaskStates.wanted(task)) {
           Homes.mountedBy(task).forEach(name -> touch(VolumeHome.id(name)));
         }
@@ -145,8 +145,8 @@ public final class StickyTasks {
   }
 
   /**
-   * A waiting task whose service is not sticky, without the label that it may have from before. Empty if a service with homes was
-   * removed: the task is about to go, too, and would start on the data of one that still runs.
+   * A pending task of a non-sticky service, without any stale sticky label. Empty if a service with homes was removed: the task
+   * is about to be removed too, and would start on the data of one that still runs.
    */
   public static Optional<Task> asOrdinary(Task task, StoreView view) {
     if (view.get(Table.SERVICE, task.getServiceId()).isPresent()) {
@@ -198,7 +198,7 @@ public final class StickyTasks {
     return all;
   }
 
-  /** Ask right before placing the task: other tasks may have filled its node since the decision. */
+  /** Call right before placing the task: other tasks may have filled its node since the decision. */
   public Next next(Decided decision, Optional<Team> team) {
     return switch (decision.destination()) {
       case Destination.Anywhere _, Destination.Away _ -> new Next.AnyNode();

@@ -32,8 +32,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * The homes that bind a waiting task, and the rules by which they do
- * (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.3, 24.4 and 24.8). Pure.
+ * The homes that pin a pending task, and the rules for them (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.3,
+ * 24.4 and 24.8). Pure.
  */
 final class TaskData {
 
@@ -43,7 +43,7 @@ final class TaskData {
   private final Collection<Task> slot;
   private final List<VolumeHome> volumes;
   private final Optional<SlotHome> slotHome;
-  /** Those that have a node. */
+  /** The homes that have a node. */
   private final List<DataHome> homes = new ArrayList<>();
 
   TaskData(Task task, Sticky mode, StoreView view) {
@@ -129,7 +129,9 @@ final class TaskData {
         : new Destination.Home(target, because, copy);
   }
 
-  /** A drain may end before a volume had a task to move with. It still follows those that went ahead and stay. */
+  /**
+   * A drain may end before a volume had a task to move with. It still follows the volumes that have already moved and stay there.
+   */
   private boolean isLeftBehind(DataHome home) {
     return homes.stream().anyMatch(other -> other.nodeId().equals(movesTo(home)))
         && !NodeFitness.losesTasks(node(movesTo(home)));
@@ -166,7 +168,7 @@ final class TaskData {
     return node.isEmpty() ? "it was removed from the swarm" : NodeFitness.down(node.get()) ? "it is down" : "it is drained";
   }
 
-  /** Empty if all name one node. */
+  /** Empty if all homes are on one node. */
   private Optional<Destination> apart(List<DataHome> all, Function<DataHome, String> nodeOf) {
     Function<DataHome, String> text = home -> home.contents() + " on " + NodeName.of(node(nodeOf.apply(home)), home.nodeName());
     return all.stream().filter(home -> !nodeOf.apply(home).equals(nodeOf.apply(all.getFirst()))).findFirst()
@@ -174,7 +176,7 @@ final class TaskData {
             "waits for its data to be on one node: it needs " + text.apply(all.getFirst()) + " and " + text.apply(other)));
   }
 
-  /** Volumes that another task has brought to the new node are left out. One that no task had yet goes along. */
+  /** Excludes volumes that another task has copied to the new node. Includes those that no task has used yet. */
   private Destination.Copy copyFrom(String source) {
     List<Mount> named = SlotVolumes.named(mode.in(task)).getSpec().getContainer().getMountsList();
     List<Integer> movable = IntStream.range(0, named.size()).filter(at -> SlotVolumes.moves(named.get(at))).boxed().toList();
@@ -193,8 +195,8 @@ final class TaskData {
   }
 
   /**
-   * A volume is copied once no task has it. Else a task waits only for those that it replaces: the ones of its service that are
-   * to stop, and the ones of removed services.
+   * A volume is copied once no task uses it. Otherwise a task waits only for those it replaces: stopping tasks of its service,
+   * and tasks of removed services.
    */
   private Optional<Task> user(VolumeHome home, boolean copies) {
     return view.find(Index.TASK_BY_NODE, home.nodeId()).stream().filter(TaskStates::onAgent)
@@ -203,7 +205,7 @@ final class TaskData {
         .filter(other -> Homes.mountedBy(other).contains(home.name())).findFirst();
   }
 
-  /** What is to stop on a lost node has no data that counts, unless that node is the home. Then the slot waits for it anyway. */
+  /** A stopping task on a lost node has no relevant data, unless that node is the home, which the slot waits for anyway. */
   private boolean mayRun(Task other) {
     return TaskStates.onAgent(other)
         && (TaskStates.wanted(other) || node(other.getNodeId()).filter(node -> !NodeFitness.down(node)).isPresent());

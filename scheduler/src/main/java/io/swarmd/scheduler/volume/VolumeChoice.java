@@ -25,11 +25,11 @@ import java.util.stream.Stream;
  */
 public record VolumeChoice(List<RequestedVolume> mounts, Volumes volumes) {
 
-  /** Mounts with few volumes to choose from come first, so that the others leave them theirs. */
+  /** Mounts with few candidate volumes come first, so that other mounts do not take them. */
   private static final Comparator<RequestedVolume> HARDEST_FIRST =
       Comparator.comparing((RequestedVolume mount) -> mount.wanted().isGroup()).thenComparing(RequestedVolume::readOnly);
 
-  /** What a task gets on a host. */
+  /** The result for a task on a host. */
   public sealed interface Result {
 
     /** A volume for each mount, in the order of the mounts. */
@@ -61,7 +61,7 @@ public record VolumeChoice(List<RequestedVolume> mounts, Volumes volumes) {
     return new Result.Chosen(mounts.stream().map(chosen::get).toList());
   }
 
-  /** Whoever mounts a group twice wants two volumes. */
+  /** Mounting a group twice requests two volumes. */
   private static boolean isLeft(Used volume, RequestedVolume mount, List<Volume> taken) {
     return !mount.wanted().isGroup() || !taken.contains(volume.volume());
   }
@@ -75,7 +75,7 @@ public record VolumeChoice(List<RequestedVolume> mounts, Volumes volumes) {
     return new VolumeRules(volume, mount, volumes.hosts()).refusal(host).or(() -> isFull(volume, host, taken));
   }
 
-  /** The driver says how many of its volumes a node can have. */
+  /** The driver reports its volume limit per node. */
   private Optional<String> isFull(Used volume, Host host, List<Volume> taken) {
     String driver = volume.volume().getSpec().getDriver().getName();
     long most = VolumeRules.driverOn(host, driver).map(NodeCSIInfo::getMaxVolumesPerNode).orElse(0L);

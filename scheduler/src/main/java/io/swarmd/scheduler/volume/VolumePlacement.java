@@ -17,8 +17,8 @@ public final class VolumePlacement {
   private VolumePlacement() {}
 
   /**
-   * The volume for a task on the node: it is asked for there, unless it already was. Empty if the volume has changed so that the
-   * task may no longer have it.
+   * The volume with a publish request for the node, unless it has one. Empty if the volume has changed so that the task may no
+   * longer use it.
    */
   public static Optional<Volume> on(Node node, Volume volume) {
     if (volume.getPendingDelete() || !VolumeStates.isCreated(volume)

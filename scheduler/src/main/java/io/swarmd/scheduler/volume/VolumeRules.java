@@ -61,8 +61,8 @@ record VolumeRules(Used used, RequestedVolume mount, Hosts hosts) {
   }
 
   /**
-   * A volume for one node leaves that node before it goes to another. So does one for one writer, as a lost task may still write
-   * there.
+   * A single-node volume is detached before it moves to another node. So is a single-writer volume, as a lost task may still
+   * write there.
    */
   private Optional<String> elsewhere(Host host) {
     boolean oneNode = spec().getAccessMode().getScope() == Scope.SINGLE_NODE;
@@ -86,7 +86,7 @@ record VolumeRules(Used used, RequestedVolume mount, Hosts hosts) {
     return lostOn(nodeId).or(() -> because("is in use on node " + nameOf(nodeId)));
   }
 
-  /** Only the user can know whether a node that does not answer is really off. */
+  /** Only the user can know whether an unresponsive node is really off. */
   private Optional<String> lostOn(String nodeId) {
     return node(nodeId).filter(node -> node.getStatus().getState() == NodeStatus.State.DOWN).flatMap(node ->
         because("may still be in use on node " + NodeName.of(node) + ", which is down: start it, or remove it from the swarm"));
@@ -123,7 +123,7 @@ record VolumeRules(Used used, RequestedVolume mount, Hosts hosts) {
       return Optional.of(isEngine && BLIND_ENGINE.matcher(engine).matches()
           ? "Docker Engine " + engine + " does not report CSI plugins, 28.2 does" : "no CSI plugin " + driver);
     }
-    // Docker Engines do not tell what their drivers say of the place.
+    // Docker Engines do not report their drivers' topology.
     boolean isAnywhere = used.volume().getVolumeInfo().getAccessibleTopologyCount() == 0
         || isEngine && !there.get().hasAccessibleTopology();
     return isAnywhere || used.volume().getVolumeInfo().getAccessibleTopologyList().stream()

@@ -25,15 +25,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * All cluster volumes with the tasks that use them. A task counts from the decision to place it until its node has said that it
- * ended. For one thread.
+ * All cluster volumes with the tasks that use them. A task counts from its placement until its node reports that it terminated.
+ * Not thread-safe.
  */
 public final class Volumes {
 
   /**
    * A task that may use a volume.
    *
-   * @param lost whether managers have given up the task. It may run on as long as the volume was not taken off its node
+   * @param lost whether managers have given up on the task. It may keep running until the volume is detached from its node
    */
   record Use(String taskId, String taskName, String nodeId, boolean writes, boolean lost) {}
 
@@ -44,7 +44,7 @@ public final class Volumes {
       return Table.VOLUME.objectName(volume);
     }
 
-    /** Its users, but for lost tasks on nodes that the volume has left. */
+    /** Its users, except lost tasks on nodes from which the volume was detached. */
     Stream<Use> users() {
       return uses.values().stream().filter(use -> !use.lost() || nodes().anyMatch(use.nodeId()::equals));
     }
@@ -59,7 +59,7 @@ public final class Volumes {
           .collect(Collectors.toSet());
     }
 
-    /** Whether one more user changes nothing for the next, wherever that is. */
+    /** Whether an additional user never restricts later users on any node. */
     boolean isFreelyShared() {
       VolumeAccessMode mode = volume.getSpec().getAccessMode();
       return mode.getScope() == VolumeAccessMode.Scope.MULTI_NODE
@@ -69,7 +69,7 @@ public final class Volumes {
 
   private final Hosts hosts;
   private final Map<String, Volume> byId = new HashMap<>();
-  /** The ids of the volumes that a source means. Names and groups never change. */
+  /** The ids of the volumes that match a source. Names and groups never change. */
   private final Map<VolumeSource, Set<String>> bySource = new HashMap<>();
   /** By volume and task. Tasks may have volumes that are gone. */
   private final Map<String, Map<String, Use>> uses = new HashMap<>();
@@ -166,7 +166,7 @@ public final class Volumes {
     return hosts;
   }
 
-  /** The volumes that a mount may mean, by id. */
+  /** The volumes that match a mount's source, by id. */
   List<Used> named(VolumeSource source) {
     return bySource.getOrDefault(source, Set.of()).stream().map(byId::get).map(this::used).toList();
   }

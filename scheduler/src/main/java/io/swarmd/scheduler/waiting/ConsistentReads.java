@@ -16,10 +16,10 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Answers calls from this manager's copy of the store, once that has all entries committed before the call. Thread-safe. */
+/** Serves calls from this manager's copy of the store, once it has all entries committed before the call. Thread-safe. */
 final class ConsistentReads {
 
-  /** Calls answered at the same time, as each may read the whole store. Further calls are refused. */
+  /** Maximum concurrent calls, as each may read the whole store. Further calls are rejected. */
   static final int MAX_CALLS = 4;
 
   private final Store store;

@@ -61,7 +61,7 @@ import java.util.stream.Stream;
 /** Warnings for a service that no node can run. They begin with what to do, as clients cut long texts off. */
 final class ServiceAdvice {
 
-  /** Folders that every machine has. */
+  /** Directories that every machine has. */
   private static final List<String> EVERYWHERE =
       List.of("/bin", "/boot", "/dev", "/etc", "/lib", "/proc", "/run", "/sbin", "/sys", "/tmp", "/usr", "/var");
 
@@ -171,7 +171,7 @@ final class ServiceAdvice {
     }
     Task asking = NodeRules.taskOf(service);
     List<Node> able = allowed;
-    // A node without an Engine fails other rules too, but this one says more. The team's rule has its own advice.
+    // A node without an Engine fails other rules too, but this one is more informative. The team's rule has its own advice.
     for (NodeRules kind : Stream.concat(Stream.of(NodeRules.CONTAINER), Stream.of(NodeRules.values())).distinct().toList()) {
       Optional<NodeRule> rule = kind.of(asking, Optional.empty());
       List<Node> passing = rule.isEmpty() ? able : able.stream().filter(rule.get().passes()).toList();
@@ -221,7 +221,7 @@ final class ServiceAdvice {
     return "reserve no more than " + most + ": no node has more, and the service asks for " + asked;
   }
 
-  /** Engines refuse to mount a folder that their machine does not have. */
+  /** Engines refuse to mount a directory that their machine does not have. */
   private static Optional<String> ofFolders(Task task, List<Node> nodes, StoreView view) {
     Predicate<Mount> isMade = mount -> EVERYWHERE.stream()
         .noneMatch(folder -> mount.getSource().equals("/") || (mount.getSource() + "/").startsWith(folder + "/"));
@@ -287,8 +287,8 @@ final class ServiceAdvice {
   }
 
   /**
-   * The task as it will be once its networks and ports are allocated. Left out are encrypted networks that are so new that nobody
-   * has decided yet how to encrypt them.
+   * The task as it will be once its networks and ports are allocated. Omits new encrypted networks whose encryption method is not
+   * yet decided.
    */
   private static Task connected(Task plain, ServiceSpec spec, StoreView view) {
     List<PortConfig> ports = spec.getEndpoint().getPortsList();

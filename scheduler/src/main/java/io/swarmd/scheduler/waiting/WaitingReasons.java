@@ -172,12 +172,12 @@ final class WaitingReasons {
   }
 
   /**
-   * The hosts that refuse a task, by the first rule each fails, the most frequent first (docs/reference/scheduling/nodes.md,
+   * The hosts that reject a task, grouped by the first rule each fails, most frequent first (docs/reference/scheduling/nodes.md,
    * 2.1).
    *
    * @param text each reason with the names of its nodes
-   * @param fitting how many hosts would take it
-   * @param withAsked puts what the task asks for in front of a text
+   * @param fitting how many hosts would accept it
+   * @param withAsked prefixes a text with the task's requirements
    */
   record Refusals(List<WaitingReason> reasons, String text, int fitting, UnaryOperator<String> withAsked) {
 

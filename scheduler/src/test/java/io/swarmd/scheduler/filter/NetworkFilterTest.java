@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which tasks each kind of node refuses, and with which text. */
+/** Which tasks each kind of node rejects, and with which message. */
 class NetworkFilterTest {
 
   private static final Map<String, String> WIREGUARD = Map.of(NetworkCarrier.EXECUTOR_LABEL, "process",

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What keeps tasks off Docker Engines without swarmd, and off older releases. */
+/** Filters that exclude Docker Engines without swarmd, and older releases. */
 class StockEngineFiltersTest {
 
   private static Host host(boolean swarmd) {

@@ -36,7 +36,7 @@ final class ControllerNodes {
         ? volume.getVolumeInfo().getAccessibleTopologyList()
         : volume.getSpec().getAccessibilityRequirements().getRequisiteList();
     List<Node> all = view.all(Table.NODE).stream().filter(node -> has(node, volume.getSpec().getDriver().getName())).toList();
-    // Any other node would say that a volume it does not have is deleted. So those in the place count, even while they are down.
+    // Any other node would report a volume it does not have as deleted. So nodes in the topology count, even while down.
     List<Node> inPlace = all.stream().filter(node -> isIn(places, node, volume)).toList();
     List<Node> nodes = (inPlace.isEmpty() ? all : inPlace).stream()
         .filter(node -> node.getStatus().getState() == NodeStatus.State.READY)

@@ -15,8 +15,8 @@ public interface DriverControllers {
       Status.UNAVAILABLE.withDescription("this cluster has no CSI plugins").asRuntimeException());
 
   /**
-   * Has a node call the controller of one of its plugins. Does not block. A failure of the plugin is an answer. If the node
-   * cannot be reached, the future fails as a call by gRPC does.
+   * Calls a plugin's controller through a node. Non-blocking. A plugin failure is returned as a response. If the node is
+   * unreachable, the future fails like a gRPC call.
    */
   CompletableFuture<DriverAnswer> call(String nodeId, DriverCall call);
 

@@ -41,8 +41,8 @@ final class PublishStatusRules {
   }
 
   /**
-   * Whether a task that replaces one that has ended on the node may come there too. Then the volume had better stay: some are
-   * attached in a minute only.
+   * Whether a terminated task's replacement may be placed on the same node. If so the volume should stay: attaching can take a
+   * minute.
    */
   static boolean isExpectedBack(Volume volume, String nodeId, StoreView view) {
     boolean takesTasks = volume.getSpec().getAvailability() == VolumeAvailability.ACTIVE && view.get(Table.NODE, nodeId)

@@ -34,7 +34,7 @@ import java.util.function.Function;
 /**
  * The CSI request for a step. Every call may be retried, because plugins identify a volume by its name.
  *
- * @param result reads the answer; throws the plugin's failure
+ * @param result parses the response; throws the plugin's failure
  */
 record StepCall(DriverCall call, Function<DriverAnswer, StepResult> result) {
 

@@ -24,7 +24,7 @@ sealed interface StepResult {
 
   /**
    * @param message for users
-   * @param isLasting whether the plugin refuses the step, so that it has not done anything
+   * @param isLasting whether the plugin rejected the step, and so has done nothing
    */
   record Failed(VolumeStep step, String message, boolean isLasting) implements StepResult {}
 
@@ -38,7 +38,7 @@ sealed interface StepResult {
               .setState(State.PUBLISHED).putAllPublishContext(context).clearMessage().build())).orElse(now));
       case Detached(String nodeId) -> edit(id, now -> VolumeStates.without(now, nodeId));
       case Deleted deleted -> delete(volume);
-      // Nothing may be left of a volume that nobody wants any more and its plugin refuses to make.
+      // A volume that is pending deletion and that its plugin refuses to create must leave nothing behind.
       case Failed(VolumeStep.Create step, String message, boolean isLasting) when isLasting -> volume.getPendingDelete()
           ? delete(volume) : edit(id, now -> now.toBuilder().clearVolumeInfo().setMessage(message).build());
       case Failed(VolumeStep step, String message, boolean isLasting) -> edit(id, now -> explained(now, step, message));

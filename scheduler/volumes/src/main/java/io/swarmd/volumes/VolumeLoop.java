@@ -37,8 +37,8 @@ import java.util.stream.Stream;
  * Publishes cluster volumes to the nodes that need them, and unpublishes them from the others
  * (docs/reference/scheduling/nodes.md, 2.8). The keys are volume ids.
  *
- * <p>A volume has at most one call in flight. CSI plugins answer outside the loop, and then wake it. Each call is recorded in the
- * store before it is made, so a new leader knows which calls to retry.
+ * <p>A volume has at most one call in flight. CSI responses arrive outside the loop and wake it. Each call is first recorded in
+ * the store, so a new leader knows which calls to retry.
  */
 public final class VolumeLoop extends Reconciler<String> {
 
@@ -98,7 +98,7 @@ public final class VolumeLoop extends Reconciler<String> {
       case Secret secret -> after.all(Table.VOLUME).stream().filter(volume -> volume.getSpec().getSecretsList().stream()
           .anyMatch(named -> named.getSecret().equals(secret.getId()))).forEach(this::tryAgain);
       case Node node -> nodeChanged(node, change, after);
-      default -> { /* not followed */ }
+      default -> { /* not watched */ }
     }
   }
 
@@ -200,7 +200,7 @@ public final class VolumeLoop extends Reconciler<String> {
   /** The changes that need no CSI call. */
   private Optional<Unit> upkeep(Volume volume, VolumeProgress progress, StoreView view, Instant now) {
     if (volume.getPendingDelete() && !volume.hasVolumeInfo()) {
-      // The plugin was never asked to make it.
+      // The plugin was never asked to create it.
       return Optional.of(StepResult.delete(volume));
     }
     Volume noted = PublishStatusRules.noted(volume, view);

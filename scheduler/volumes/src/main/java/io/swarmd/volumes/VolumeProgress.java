@@ -98,8 +98,8 @@ final class VolumeProgress {
   }
 
   /**
-   * Notes what a former leader may have begun. The opposite of such a call, made at once, might reach the plugin first, and a
-   * volume be attached to two nodes. To repeat the call does no harm.
+   * Records the steps a former leader may have started. An immediate opposite call could reach the plugin first and leave a
+   * volume attached to two nodes. Repeating the call is harmless.
    */
   void inherit(Collection<VolumeStep> begun, Instant now) {
     inherited = Set.copyOf(begun);

@@ -27,14 +27,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Drivers that do what a test says, and note how they are called. */
+/** Scripted drivers that record their calls. */
 final class ScriptedDriver implements DriverControllers {
 
   /** Like {@code CreateVolume data}, or {@code ControllerPublishVolume storage-of-data csi-n1}. */
   final List<String> calls = new ArrayList<>();
   final List<String> nodes = new ArrayList<>();
   final List<Message> requests = new ArrayList<>();
-  /** Calls without an answer yet, with the answer they would get. */
+  /** Pending calls, with the responses they will get. */
   final Deque<Runnable> held = new ArrayDeque<>();
   /** The topology that new volumes get. */
   Optional<Map<String, String>> place = Optional.empty();
@@ -55,7 +55,7 @@ final class ScriptedDriver implements DriverControllers {
     }
   }
 
-  /** Calls that begin so are held from now on. */
+  /** Calls with this prefix are held from now on. */
   void hang(String beginning) {
     hanging = beginning;
   }

@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How volumes are made, attached, detached and deleted. */
+/** How volumes are created, attached, detached and deleted. */
 class VolumeLoopTest {
 
   private final ScriptedDriver drivers = new ScriptedDriver();
@@ -62,7 +62,7 @@ class VolumeLoopTest {
     return volume(name, "d", volume -> { });
   }
 
-  /** A volume that was made and is on these nodes. */
+  /** A created volume that is on these nodes. */
   private static Volume made(String name, VolumePublishStatus... statuses) {
     return volume(name, "d", volume -> {
       volume.getVolumeInfoBuilder().setVolumeId("storage-of-" + name);
@@ -260,7 +260,7 @@ class VolumeLoopTest {
     assertThat(VolumeStates.on("n1", late.get(Table.VOLUME, "data")).orElseThrow().getState()).isEqualTo(State.PUBLISHED);
   }
 
-  /** The attachment may come about although nobody waits for the answer any more. */
+  /** The attach may succeed although the response is no longer awaited. */
   @Test
   void aTaskThatGoesDuringTheAttachmentHasItUndone() {
     drivers.hang("d attach");

@@ -7,12 +7,12 @@ import java.util.Optional;
 /**
  * The options for reading a Compose project.
  *
- * @param caller the folder in which the caller is; absolute
- * @param files of {@code -f}, the later ones win; {@code -} is standard input. Without any, the usual names are looked for
- * @param envFiles of {@code --env-file}, in place of {@code .env}
- * @param profiles of {@code --profile}, in place of COMPOSE_PROFILES
- * @param name of the project; without it, it is taken from variables, files or the folder
- * @param directory where relative paths begin, in place of the first file's folder
+ * @param caller the caller's absolute working directory
+ * @param files from {@code -f}, later ones win; {@code -} is standard input. If empty, the default names are searched
+ * @param envFiles from {@code --env-file}; replace {@code .env}
+ * @param profiles from {@code --profile}; replace COMPOSE_PROFILES
+ * @param name the project name; by default taken from variables, files or the directory
+ * @param directory base of relative paths; by default the first file's directory
  */
 public record ComposeRequest(Path caller, List<Path> files, List<Path> envFiles, List<String> profiles, Optional<String> name,
     Optional<Path> directory) {

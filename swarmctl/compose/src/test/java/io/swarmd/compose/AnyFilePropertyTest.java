@@ -12,7 +12,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
-/** Whatever stands where, a file is read, or each error names its place. */
+/** With any value at any position, a file either parses or each error has a position. */
 @Tag("longer")
 class AnyFilePropertyTest {
 
@@ -51,7 +51,7 @@ class AnyFilePropertyTest {
     }
   }
 
-  /** With another value in a line, in place of all that is below it. */
+  /** Replaces a line's value and everything nested in it. */
   private static String changed(String yaml, int line, String value) {
     List<String> lines = new ArrayList<>(yaml.lines().toList());
     int at = line % lines.size();

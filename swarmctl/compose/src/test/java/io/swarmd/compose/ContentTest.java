@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The data of configs and secrets, and files of variables. */
+/** The data of configs and secrets, and env files. */
 class ContentTest {
 
   private static String text(Project project, String kind, String key, UserFiles files) {

@@ -36,7 +36,7 @@ class DockerComposeTest {
     Process process = command.start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).isZero();
-    // It names the file beside the labels that it has read from there.
+    // Compose lists the label file in addition to the labels read from it.
     return output.replaceAll("(?m)^ +label_file:\\n +- .*\\n", "");
   }
 
@@ -55,12 +55,12 @@ class DockerComposeTest {
     assertThat(comparable(written.toYaml())).isEqualTo(comparable(project.toYaml()));
   }
 
-  /** Without what is known to differ. */
+  /** Removes known differences. */
   private static Object comparable(String yaml) {
     Map<String, Object> project = map(changeable(Sample.plain(yaml)));
     Map<String, Object> services = map(project.get("services"));
     services.values().forEach(service -> comparableService(map(service)));
-    // It leaves out what no service uses.
+    // Compose omits objects that no service uses.
     for (String kind : Set.of("networks", "volumes", "configs", "secrets", "models")) {
       map(project.get(kind)).keySet()
           .retainAll(services.values().stream().flatMap(service -> names(map(service).get(kind))).toList());
@@ -76,7 +76,7 @@ class DockerComposeTest {
     service.remove("profiles");
     map(service.get("build")).remove("ssh");
     for (Object mount : service.get("volumes") instanceof List<?> mounts ? mounts : List.of()) {
-      // By default, it made no folders until 2026, and does not write that.
+      // Until 2026 Compose created no directories by default, and it omits that setting.
       map(map(mount).get("bind")).remove("create_host_path");
     }
   }

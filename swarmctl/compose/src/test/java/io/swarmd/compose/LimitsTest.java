@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Small files that would need all memory, stack or time are refused in one line; large honest ones are read. */
+/** Small files that would exhaust memory, stack or time are rejected in one line; large legitimate ones are read. */
 class LimitsTest {
 
   private static final String SERVICE = "services: {a: {image: a}}\n";

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a second file makes of an attribute of the first. */
+/** How a second file's attributes merge with the first's. */
 @Tag("compose-files-8")
 class MergeTest {
 
@@ -37,7 +37,7 @@ class MergeTest {
       "deploy           | {replicas: 1, labels: [a=1]} | {labels: {b: 2}, mode: global} | {mode: global, replicas: 1, labels: {a: '1', b: '2'}}",
       "build            | .              | {args: [A=1]}      | {context: /shop, dockerfile: Dockerfile, args: {A: '1'}}",
       "healthcheck      | {test: a, retries: 1} | {retries: 2} | {test: [CMD-SHELL, a], retries: 2}",
-      // lists: both, and the later one of the same
+      // lists: concatenated; the later duplicate wins
       "cap_add          | [A, B]         | [B, C]             | [A, B, C]",
       "dns              | 1.1.1.1        | [9.9.9.9, 1.1.1.1] | [1.1.1.1, 9.9.9.9]",
       "tmpfs            | /a             | [/b]               | [/a, /b]",

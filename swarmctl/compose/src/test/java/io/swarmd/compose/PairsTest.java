@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What Compose makes of texts that other readers take for something else. */
+/** How Compose interprets input that other parsers read differently. */
 @Tag("compose-files-5")
 class PairsTest {
 

@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A folder with Compose files, in src/test/resources/samples. */
+/** A directory with Compose files, in src/test/resources/samples. */
 public record Sample(Path folder) {
 
-  /** Surefire and the search for seeds name the module in {@code basedir}. The search runs in another folder. */
+  /** Surefire and the search for seeds name the module in {@code basedir}. The search runs in another directory. */
   private static final Path SAMPLES = Path.of(System.getProperty("basedir", ""), "src/test/resources/samples").toAbsolutePath();
   public static final Map<String, String> VARIABLES = Map.of("HOME", "/home/ann", "TOKEN", "abc");
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each sample is written as the file {@code expected} in it says. {@link DockerComposeTest} holds that against the original. */
+/** Each sample's output matches its file {@code expected}. {@link DockerComposeTest} compares that with Docker Compose. */
 class SamplesTest {
 
   static List<Sample> samples() throws IOException {

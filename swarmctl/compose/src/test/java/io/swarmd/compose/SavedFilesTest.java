@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files that Docker Compose 5.5 reads, and what it makes of them. */
+/** Files that Docker Compose 5.5 accepts, and how it interprets them. */
 class SavedFilesTest {
 
   private static UserFiles withEnvFile(String latin1) {

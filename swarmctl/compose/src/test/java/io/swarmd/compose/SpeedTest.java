@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 @Tag("longer")
 class SpeedTest {
 
-  /** Takes about 10 ms of processor time, so that commands answer at once. */
+  /** Takes about 10 ms of CPU time, so commands respond quickly. */
   @Test
   void sixtyServicesAreReadQuickly() {
     StringBuilder compose = new StringBuilder("x-all: &all {restart: always, environment: {A: 1, B: $B, C: $C}}\nservices:\n");

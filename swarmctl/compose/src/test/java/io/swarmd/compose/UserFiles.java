@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** Files and variables of a user who is in the folder {@code /shop}. Nothing is on disk. */
+/** Files and variables of a user who is in the directory {@code /shop}. Nothing is on disk. */
 public final class UserFiles implements FileAccess {
 
   public static final Path FOLDER = Path.of("/shop");
@@ -80,7 +80,7 @@ public final class UserFiles implements FileAccess {
     return ((Map<?, ?>) ((Map<?, ?>) ((Map<?, ?>) Sample.plain(read().toYaml())).get("services")).get("a")).get(attribute);
   }
 
-  /** What is wrong, a line for each problem. */
+  /** The errors, one per line. */
   public String error() {
     try {
       read();

@@ -106,7 +106,7 @@ public final class AccessCommands {
     in.out().println("The policy is removed");
   }
 
-  /** Asks no manager. Only the token goes to standard output, so that a script can keep it. */
+  /** Contacts no manager. Only the token goes to standard output, so that a script can capture it. */
   private static void token(Invocation in) {
     if (!PolicyRules.isName(in.argument())) {
       throw new UsageException("the name of a token has up to 63 letters, digits, - _ or ., and begins with a letter or digit");

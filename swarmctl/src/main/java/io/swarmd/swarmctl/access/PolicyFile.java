@@ -51,20 +51,20 @@ final class PolicyFile {
   private static final Pattern BARE_STAR = Pattern.compile("[\\[,:-]\\s*\\*\\s*([],#]|$)");
   private static final Pattern CURLY_QUOTE = Pattern.compile("^[\u2018\u201c\u201e]");
 
-  /** Less is a size without its unit. */
+  /** A smaller value means a forgotten unit. */
   private static final long LEAST_MEMORY = 1 << 20;
 
   private final Report report = new Report();
 
-  /** Where each field stands, for what {@link PolicyRules} finds. */
+  /** The position of each field, for errors from {@link PolicyRules}. */
   private final Map<String, Place> places = new HashMap<>();
   private final Set<String> wrong = new HashSet<>();
 
   private PolicyFile() {}
 
   /**
-   * @param file as messages name it
-   * @throws CommandException with a line for each mistake
+   * @param file the file name for messages
+   * @throws CommandException with a line for each error
    */
   static AccessPolicy read(byte[] content, String file) {
     try {
@@ -171,7 +171,7 @@ final class PolicyFile {
     return value instanceof Scalar scalar && scalar.content() == null;
   }
 
-  /** A value and its name. One that is missing stands at the place of the map around it. */
+  /** A value and its name. A missing one has the position of its enclosing map. */
   private final class Field {
 
     final Value value;
@@ -237,7 +237,7 @@ final class PolicyFile {
       return items().stream().map(Field::text).toList();
     }
 
-    /** Numbers are refused, as YAML would make 7 of 007. */
+    /** Numbers are rejected, as YAML would read 007 as 7. */
     String text() {
       if (value instanceof Scalar(String text, Place _)) {
         if (CURLY_QUOTE.matcher(text).find()) {
@@ -264,7 +264,7 @@ final class PolicyFile {
       return value instanceof Scalar scalar && scalar.content() != null ? Value.text(scalar.content()) : "";
     }
 
-    /** 0 where it is missing. A written 0 is refused, as it could mean nothing or no limit. */
+    /** 0 if missing. An explicit 0 is rejected, as it could mean none or unlimited. */
     long amount(Function<String, Optional<Long>> parse, String form) {
       Optional<Long> amount = parse.apply(written()).filter(number -> number > 0);
       if (amount.isEmpty() && !isNothing(value)) {

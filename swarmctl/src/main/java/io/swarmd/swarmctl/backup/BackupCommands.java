@@ -92,7 +92,7 @@ public final class BackupCommands {
     Map<String, String> keys = in.given(KEYS.name()) ? read(in, in.text(KEYS.name()))
         : VARIABLES.stream().collect(Collectors.toMap(name -> name, name -> in.variable(name).orElse("")));
     boolean isNew = keys.getOrDefault(PASSWORD, "").isEmpty();
-    // Made here, so that it is known even if the answer is lost.
+    // Generated here, so that it is known even if the response is lost.
     BackupTarget target = BackupTarget.newBuilder().setName(in.argument()).setPassword(isNew ? newPassword() : keys.get(PASSWORD))
         .setRepository(PastedText.trimmed(in.arguments().getLast()))
         .setAccessKeyId(PastedText.trimmed(keys.getOrDefault(ACCESS_KEY, "")))
@@ -102,7 +102,7 @@ public final class BackupCommands {
       throw new UsageException(
           problem + (ReasonCode.KEY_MISSING.isIn(problem) ? ": set that variable, or use " + KEYS.name() : ""));
     });
-    // Fails here if no manager answers, before a password has to be kept.
+    // Fails early if no manager responds, before there is a password to save.
     boolean hasOthers = !targets(in).isEmpty();
     boolean created;
     try {
@@ -125,13 +125,13 @@ public final class BackupCommands {
     }
   }
 
-  /** Only the leader knows which team has got the new target. */
+  /** Only the leader knows which team owns the new target. */
   private static void warnOfSeveral(Invocation in) {
     List<ListedTarget> all;
     try {
       all = targets(in);
     } catch (StatusRuntimeException unanswered) {
-      // The target is added all the same.
+      // The target was added anyway.
       return;
     }
     if (all.stream().filter(added -> added.getName().equals(in.argument()))

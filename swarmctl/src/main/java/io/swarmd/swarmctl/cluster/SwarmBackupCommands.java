@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The commands for the backups that managers make by themselves (docs/operate/recovery.md). */
+/** The commands for automatic swarm backups (docs/operate/recovery.md). */
 final class SwarmBackupCommands {
 
   private static final Flag NOW = Flag.toggle("--now",
@@ -79,7 +79,7 @@ final class SwarmBackupCommands {
     }
   }
 
-  /** The request is stored, so the next leader goes on with it. */
+  /** The request is stored, so a new leader resumes it. */
   private static SwarmBackupState make(Invocation in) {
     SwarmBackupState state = LeaderRelease.call(in, Need.SWARM_BACKUPS,
         () -> in.swarmBackups().requestSwarmBackup(RequestSwarmBackupRequest.getDefaultInstance()));

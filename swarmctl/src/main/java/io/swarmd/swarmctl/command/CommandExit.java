@@ -1,6 +1,6 @@
 package io.swarmd.swarmctl.command;
 
-/** Ends the program without a message, with the exit code of a program that it ran for the user. */
+/** Exits silently with the exit code of a program run for the user. */
 public final class CommandExit extends RuntimeException {
 
   private final int exitCode;

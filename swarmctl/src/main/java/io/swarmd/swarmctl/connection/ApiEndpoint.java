@@ -50,7 +50,7 @@ public final class ApiEndpoint {
   private static final int MOST_BYTES = 1 << 20;
   private static final int CONNECT_MILLIS = 10_000;
 
-  /** @param socket closing it ends all reads and writes at once */
+  /** @param socket closing it interrupts all reads and writes */
   record Connection(InputStream in, OutputStream out, Closeable socket) {
 
     void close() {
@@ -155,7 +155,7 @@ public final class ApiEndpoint {
     return certificates;
   }
 
-  /** Says what to do when the server refuses the handshake. */
+  /** Advice for when the server rejects the handshake. */
   String loginAdvice() {
     return Files.exists(certificates.resolve(CERTIFICATE)) ? "it rejects the certificate in " + certificates
         : "you are not logged in: run 'swarmctl login " + host.substring(TCP.length()) + "'";

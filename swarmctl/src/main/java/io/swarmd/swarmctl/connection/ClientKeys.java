@@ -33,7 +33,7 @@ public final class ClientKeys {
 
   private ClientKeys() {}
 
-  /** Makes a key on P-256, and a certificate request with an empty subject (RFC 2986). */
+  /** Generates a P-256 key, and a certificate request with an empty subject (RFC 2986). */
   public static NewKey create() {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");

@@ -19,9 +19,9 @@ import java.util.function.Function;
 public final class Destination {
 
   public static final String USUAL_SOCKET = "/var/run/swarmd.sock";
-  /** In front of the value of {@code --host}. */
+  /** Prefix for the value of {@code --host}. */
   public static final String HOST = "docker-host:";
-  /** In front of the value of {@code --context}. */
+  /** Prefix for the value of {@code --context}. */
   public static final String CONTEXT = "docker-context:";
 
   private static final String UNIX = "unix://";
@@ -38,8 +38,8 @@ public final class Destination {
   /**
    * Returns a channel to a manager.
    *
-   * @param address the path of a control socket, or a value with {@link #HOST} or {@link #CONTEXT} in front
-   * @throws StatusRuntimeException with the reason when there is no way there
+   * @param address the path of a control socket, or a value prefixed with {@link #HOST} or {@link #CONTEXT}
+   * @throws StatusRuntimeException with the reason if it is unreachable
    */
   public synchronized Channel connect(String address) {
     if (gateways.containsKey(address)) {
@@ -108,7 +108,7 @@ public final class Destination {
         : DockerContext.at(host, environment).map(DockerContext::certificates).orElse(DockerContext.home(environment)));
   }
 
-  /** Where this machine has a control socket, no other swarm is ever taken for it. */
+  /** Never falls back to another swarm if this machine has a control socket. */
   private Optional<ApiEndpoint> inPlaceOf(String address) throws IOException {
     Path socket = Path.of(address.replaceFirst("^" + UNIX, ""));
     boolean isUsual = address.equals(USUAL_SOCKET);

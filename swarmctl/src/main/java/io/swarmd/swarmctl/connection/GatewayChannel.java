@@ -39,7 +39,7 @@ import javax.net.ssl.SSLException;
  */
 final class GatewayChannel extends Channel {
 
-  /** A crowded server closes a connection that was idle for 2 s, and a call that breaks off must not be repeated. */
+  /** A busy server closes a connection that was idle for 2 s, and an interrupted call must not be retried. */
   private static final long REUSED_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int LONGEST_HEAD = 32 << 10;
   private static final Pattern STATUS = Pattern.compile("http/1\\.[01] (\\d{3})");
@@ -117,7 +117,7 @@ final class GatewayChannel extends Channel {
     }
   }
 
-  /** One thread of the call's own connects, reads, and makes all calls of the listener. */
+  /** A dedicated thread connects, reads, and invokes the listener. */
   private final class Call<Q, A> extends ClientCall<Q, A> {
 
     private final MethodDescriptor<Q, A> method;
@@ -205,7 +205,7 @@ final class GatewayChannel extends Channel {
       try {
         connection.out().write(request.encode(body));
       } catch (IOException refused) {
-        // The server may have said why, which is read next.
+        // The server may have sent a reason, which is read next.
       }
     }
 

@@ -57,10 +57,10 @@ public final class DockerProgram {
   }
 
   /**
-   * Shows the user all that a command prints, on standard error.
+   * Runs a command and shows all its output on standard error.
    *
    * @param typed its standard input
-   * @param variables beside those of the user
+   * @param variables added to the user's environment
    * @return whether it succeeded
    */
   public boolean show(List<String> arguments, String typed, Map<String, String> variables) {
@@ -75,7 +75,7 @@ public final class DockerProgram {
       try (OutputStream input = process.getOutputStream()) {
         input.write(typed.getBytes(StandardCharsets.UTF_8));
       } catch (IOException unread) {
-        // It ended before, and says why.
+        // It exited early, and prints the reason.
       }
       try (InputStream printed = process.getInputStream()) {
         printed.transferTo(in.err());
@@ -96,7 +96,7 @@ public final class DockerProgram {
         value -> command.environment().put(name, value), () -> command.environment().remove(name)));
     Map<String, String> chosen = Destination.dockerVariables(in.address(), name -> in.variable(name).orElse(null));
     if (!chosen.isEmpty()) {
-      // An image must be built where the stack goes.
+      // An image must be built where the stack is deployed.
       command.environment().keySet().removeAll(ENGINE_SETTINGS);
       command.environment().putAll(chosen);
     }

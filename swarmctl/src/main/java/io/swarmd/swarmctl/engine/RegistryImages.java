@@ -23,10 +23,10 @@ import java.util.function.Function;
 public final class RegistryImages {
 
   private static final String USUAL_ENGINE = "unix:///var/run/docker.sock";
-  /** Engines themselves give up on a silent registry after half a minute. */
+  /** Engines time out on an unresponsive registry after half a minute. */
   private static final Duration PATIENCE = Duration.ofSeconds(40);
 
-  /** @param platforms that the image was made for */
+  /** @param platforms those the image was built for */
   public record RegistryImage(String digest, List<Platform> platforms) {}
 
   /** The image could not be resolved; the message says why. */
@@ -52,15 +52,15 @@ public final class RegistryImages {
         .orElse(USUAL_ENGINE);
   }
 
-  /** The address of the Docker API that is asked. */
+  /** The address of the Docker API that is queried. */
   public String address() {
     return engine;
   }
 
   /**
-   * @param login as managers take it
-   * @return empty where there is no Engine
-   * @throws UnknownImageException if it does not find the image
+   * @param login in the managers' format
+   * @return empty if there is no Engine
+   * @throws UnknownImageException if the Engine does not find the image
    */
   public Optional<RegistryImage> find(String image, Optional<String> login) throws UnknownImageException {
     if (!image.matches("[\\w./:@-]+")) {
@@ -71,7 +71,7 @@ public final class RegistryImages {
     }
     try {
       ApiEndpoint api = chosen.isPresent() ? chosen.get() : ApiEndpoint.ofDocker(engine, environment);
-      // Without a version, as Engines refuse those that are too old for them.
+      // No API version, as Engines reject versions that are too old.
       HttpHead request = HttpHead.simpleGet("/distribution/" + image + "/json");
       login.ifPresent(text -> request.with("X-Registry-Auth", text));
       return Optional.of(read(api.get(request, PATIENCE)));

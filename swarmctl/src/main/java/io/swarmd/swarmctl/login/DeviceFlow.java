@@ -22,14 +22,14 @@ final class DeviceFlow {
   private static final Duration USUAL_INTERVAL = Duration.ofSeconds(5);
   private static final Duration USUAL_VALIDITY = Duration.ofMinutes(10);
   private static final int MOST_SECONDS = 3600;
-  /** Failed polls in a row that end the login; a laptop may change its network meanwhile. */
+  /** Consecutive failed polls that abort the login; a laptop may change networks meanwhile. */
   private static final int MOST_FAILURES = 3;
   private static final String EXPIRED = "the code expired before it was confirmed: run 'swarmctl login' again";
 
   private final Invocation in;
   private final LoginProvider provider;
   private final OutboundClient client;
-  /** Of PKCE, which some providers demand here too. The others ignore it. */
+  /** For PKCE, which some providers require here too. The others ignore it. */
   private final String verifier;
 
   private DeviceFlow(Invocation in, LoginProvider provider, OutboundClient client) {

@@ -138,7 +138,7 @@ public final class LoginCommands {
         throw new CommandException(server + ": " + reason + ": give the certificate of its CA with --tlscacert, and use a host "
             + "name that its certificate has");
       }
-      // Without a provider the server refuses the handshake, and its alert may get lost when it closes the connection.
+      // Without a provider the server rejects the handshake, and its alert may be lost when it closes the connection.
       throw new CommandException(failed.getCause().getCause() instanceof ConnectException || !body.isEmpty()
           ? "cannot reach " + server + ": " + reason : noLogin(server) + " (" + reason + ")");
     }

@@ -59,7 +59,7 @@ public final class ExecCommand {
     return in.on(INTERACTIVE.name()) && in.on(TTY.name());
   }
 
-  /** What the flags say; a command without words. */
+  /** The settings from the flags, without the command line. */
   static TaskCommand.Builder settings(Invocation in) {
     if (isTyped(in) && !in.typesOnTerminal()) {
       throw new CommandException("the input is not a terminal: omit --tty");

@@ -42,7 +42,7 @@ public final class OneOffCommand {
   private static final Flag ENTRYPOINT = Flag.text("--entrypoint", "override the service's entrypoint; \"\" for none");
   public static final List<Flag> FLAGS = Flag.together(ExecCommand.FLAGS, List.of(ENTRYPOINT));
   private static final Duration PAUSE = Duration.ofMillis(100);
-  /** Some reasons to wait pass, as that the last command still has its share of a quota. */
+  /** Some pending reasons are transient, such as the previous command still using quota. */
   private static final Duration WITH_REASON = Duration.ofSeconds(15);
   private static final Duration REMOVAL = Duration.ofSeconds(10);
   private static final int SUFFIX_LENGTH = 6;
@@ -138,7 +138,7 @@ public final class OneOffCommand {
     }
   }
 
-  /** The first task of the job; an empty one before it is made. */
+  /** The first task of the job; an empty one until it is created. */
   private static Task task(Invocation in, Service job) {
     in.control().getService(GetServiceRequest.newBuilder().setServiceId(job.getId()).build());
     return in.control().listTasks(ListTasksRequest.newBuilder()
@@ -169,7 +169,7 @@ public final class OneOffCommand {
     try {
       Runtime.getRuntime().removeShutdownHook(atExit);
     } catch (IllegalStateException exiting) {
-      // It runs already.
+      // The shutdown hook is already running.
     }
   }
 }

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  */
 record OneOffPlace(Invocation in, Service service, String place) {
 
-  /** The job, bound to a node unless a home does that or its mounts are the same everywhere. */
+  /** The job, constrained to a node unless a home pins it or its mounts are the same everywhere. */
   ServiceSpec.Builder job(String suffix) {
     boolean everyNode = ServiceMode.of(service).everyNode();
     long slot = everyNode ? 0 : slot();

@@ -47,7 +47,7 @@ public final class TaskConnection implements AutoCloseable {
     return open(in, in.connections(), task.getTaskId(), wanted);
   }
 
-  /** Like the method above, for a connection that ends after a time at the latest. */
+  /** Like the method above, with a deadline for the connection. */
   public static TaskConnection open(Invocation in, Duration limit, String taskId, OpenConnection.Builder wanted) {
     return open(in, in.connections().withDeadlineAfter(limit), taskId, wanted);
   }

@@ -17,12 +17,12 @@ import java.util.stream.Stream;
 final class ConfigDifference {
 
   private static final int MOST_ROWS = 50;
-  /** How far a line is looked for that both texts have. */
+  /** How far to search for a common line. */
   private static final int LOOK_AHEAD = 50;
 
   private ConfigDifference() {}
 
-  /** Returns a row for each line that differs, with the file's name if the data is a packed folder. */
+  /** Returns a row for each line that differs, with the file's name if the data is a packed directory. */
   static List<SpecDifference> between(String field, ByteString before, ByteString after, boolean isPacked) {
     SortedMap<String, PackedFile> old = files(field, before, isPacked);
     SortedMap<String, PackedFile> now = files(field, after, isPacked);

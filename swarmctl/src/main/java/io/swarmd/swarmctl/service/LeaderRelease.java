@@ -30,14 +30,14 @@ public final class LeaderRelease {
     check(in, Service.getDefaultInstance(), spec);
   }
 
-  /** Asks the manager only if the spec adds such a label. */
+  /** Queries the manager only if the spec adds such a label. */
   public static void check(Invocation in, Service stored, ServiceSpec spec) {
     if (Label.anyIn(spec.getAnnotations().getLabelsMap()) || !BackupLabels.of(spec).isEmpty()) {
       Need.ofLabels(stored, spec).ifPresent(need -> check(in, need));
     }
   }
 
-  /** Whether all managers have the release; false if they do not say. */
+  /** Whether all managers have the release; false if unknown. */
   public static boolean isKnownToAll(Invocation in, Release release) {
     List<Node> managers = managers(in);
     return !managers.isEmpty() && managers.stream().allMatch(node ->

@@ -115,7 +115,7 @@ final class RunCommands {
     changed.forEach(service -> Progress.follow(in, service));
   }
 
-  /** Whether the service runs to an end, and then again. */
+  /** Whether the service runs to completion and can be run again. */
   private static boolean runs(Service service) {
     return ServiceMode.of(service).job() || EffectiveService.isScheduled(service);
   }

@@ -143,7 +143,7 @@ public final class VersionCommands {
           .getResource());
     } catch (StatusRuntimeException refused) {
       if (refused.getStatus().getCode() == Status.Code.NOT_FOUND) {
-        return Optional.empty(); // Managers have had nothing to keep yet.
+        return Optional.empty(); // Managers have stored no history yet.
       }
       throw refused;
     }

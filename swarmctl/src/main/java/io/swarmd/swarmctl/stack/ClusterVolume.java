@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * A cluster volume in a Compose file: its attribute {@code x-cluster-spec} corresponds to the flags of {@code docker volume
  * create}.
  *
- * @param problems gets what is wrong with the attribute
+ * @param problems collects errors in the attribute
  */
 record ClusterVolume(Project project, String key, Volume volume, List<Problem> problems) {
 

@@ -31,9 +31,9 @@ final class ComposeFiles {
   }
 
   /**
-   * Prints warnings, too.
+   * Also prints warnings.
    *
-   * @param name of the project; without it, files and the folder tell
+   * @param name the project name; by default derived from the files and directory
    */
   private static Project read(Invocation in, Optional<String> name) {
     ComposeRequest request = new ComposeRequest(Path.of("").toAbsolutePath(), paths(in, StackCommands.FILES),

@@ -25,15 +25,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Finds all that would stop a deploy halfway, before anything is made (docs/reference/compose-files/deploys.md, 11).
+ * Finds everything that would stop a deploy halfway, before anything is created (docs/reference/compose-files/deploys.md, 11).
  *
- * @param problems gets each with its file and line
+ * @param problems collects each with its file and line
  */
 record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<Problem> problems) {
 
-  /** Managers take 4 MiB in one request. */
+  /** Managers accept 4 MiB per request. */
   private static final int MOST_BYTES = 3 << 20;
-  /** Words in a refusal of a service, and the attribute that they are about. The first that fits counts. */
+  /** Maps phrases in a service's rejection to the attribute concerned. The first match wins. */
   private static final List<Map.Entry<String, String>> ATTRIBUTES = List.of(
       Map.entry("expanding env", "environment"), Map.entry("expanding hostname", "hostname"),
       Map.entry("update config", "deploy.update_config"), Map.entry("update-", "deploy.update_config"),
@@ -42,7 +42,7 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
       Map.entry("port published", "ports"), Map.entry("mount", "volumes"), Map.entry("secret references", "secrets"),
       Map.entry("config references", "configs"), Map.entry("HealthConfig", "healthcheck"), Map.entry(" image ", "image"));
 
-  /** Checks that what the files call external is there, and that no service changes its mode. */
+  /** Checks that external objects exist, and that no service changes its mode. */
   void checkStored() {
     project.networks().forEach((key, network) -> {
       if (network.external() && !stored.networks.containsKey(network.name())) {
@@ -78,7 +78,7 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
     }
   }
 
-  /** All objects of the deploy. Images that are yet to be built have a name in their place. */
+  /** All objects of the deploy. Images not yet built have a placeholder name. */
   TestDeploymentRequest request() {
     TestDeploymentRequest.Builder request = TestDeploymentRequest.newBuilder().addAllNetworks(wanted.networks.values())
         .addAllSecrets(wanted.secrets.values()).addAllConfigs(wanted.configs.values()).addAllVolumes(wanted.volumes.values())
@@ -94,7 +94,7 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
   }
 
   /**
-   * Has the managers try the whole deploy on a copy of their state. Returns the secrets that are known to keep their data.
+   * Dry-runs the whole deploy on a copy of the managers' state. Returns the secrets known to keep their data.
    *
    * @param removed the services that the deploy removes first
    */
@@ -114,7 +114,7 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
       answer = in.access().testDeployment(
           request().toBuilder().addAllRemovedServices(removed.stream().map(StoredStack::name).toList()).build());
     } catch (StatusRuntimeException unanswered) {
-      // Managers of the first releases, or a stack too large for a test. Each call of the deploy is checked all the same.
+      // Early-release managers, or a stack too large to test. Each call of the deploy is still validated.
       return Set.of();
     }
     // Managers of earlier releases neither remove services in a test nor free their ports.
@@ -128,7 +128,7 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
         .collect(Collectors.toSet());
   }
 
-  /** Whether a service only misses an object that has a refusal of its own. */
+  /** Whether a service failed only because an object it needs was rejected. */
   private static boolean follows(TestedObject service, TestedObject cause) {
     return ReasonCode.DEPENDENCY_MISSING.isIn(service.getRefusal())
         && service.getRefusal().contains(cause.getKind() + " " + cause.getName());

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The lines of {@code --dry-run}: what a deploy would make, change, restart and remove. Pure.
+ * The output of {@code --dry-run}: what a deploy would create, change, restart and remove. Pure.
  *
  * @param sameSecrets those that keep their data
  * @param unbuilt the services whose images a deploy would build first
@@ -70,7 +70,7 @@ record DeployPreview(StackSpecs wanted, StoredStack stored, Set<String> sameSecr
     return lines;
   }
 
-  /** @param restarted the services so far whose tasks are replaced; gets this one */
+  /** @param restarted the services so far whose tasks are replaced; this one may be added */
   private Optional<String> update(Service service, ServiceSpec next, Set<String> restarted) {
     String name = StoredStack.name(service);
     String changes = SpecDifference.between(service.getSpec(), next, this::networkName).stream().map(SpecDifference::summary)

@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Lets tasks of a Compose file take as long as they need for their first good health check. Compose never stops an unhealthy
- * container, so files rarely have a start period, and a database that is stopped while it sets itself up loses data. A label of
- * the service says so, because that replaces no task.
+ * Gives tasks of a Compose file unlimited time to first become healthy. Compose never stops an unhealthy container, so files
+ * rarely have a start period, and a database stopped during initialization loses data. A service label enables this, because
+ * adding one replaces no task.
  */
 final class FirstHealthCheck {
 
@@ -23,7 +23,7 @@ final class FirstHealthCheck {
 
   private FirstHealthCheck() {}
 
-  /** Adds the label where it is needed, unless a manager is older: those refuse unknown labels from members of teams. */
+  /** Adds the label where needed, unless a manager is older: those reject unknown labels from team members. */
   static void waitFor(Invocation in, Map<String, ServiceSpec> specs) {
     if (specs.values().stream().anyMatch(FirstHealthCheck::isWaitedFor) && LeaderRelease.isKnownToAll(in, Release.FOURTH)) {
       specs.replaceAll((_, spec) -> isWaitedFor(spec) ? labelled(spec) : spec);

@@ -32,8 +32,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides which homes a deploy makes, and what speaks against it (docs/reference/orchestration/sticky-slots-and-volume-homes.md,
- * 24.10). It changes nothing.
+ * Plans the homes that a deploy creates, with errors and warnings (docs/reference/orchestration/sticky-slots-and-volume-homes.md,
+ * 24.10). Changes nothing.
  */
 final class HomePlan {
 
@@ -59,11 +59,11 @@ final class HomePlan {
   private final Set<String> warnings = new LinkedHashSet<>();
 
   /**
-   * Decides.
+   * Computes the plan.
    *
-   * @param answer about all volumes and folders of the stack
-   * @param keepData whether volumes that services already use get homes too
-   * @param measured finds the sizes of a volume's copies, which takes time
+   * @param answer covers all volumes and directories of the stack
+   * @param keepData whether volumes already in use get homes too
+   * @param measured measures a volume's copies, which is slow
    */
   HomePlan(Map<String, ServiceSpec> wanted, Map<String, Service> stored, ListLocalVolumesResponse answer, List<Node> nodes,
       boolean typedOnManager, boolean keepData, Function<String, Optional<LocalVolume>> measured) {
@@ -121,7 +121,7 @@ final class HomePlan {
     Optional<Driver> driver = wanted.values().stream().flatMap(spec -> mountsOf(spec, volume)).map(Mount::getVolumeOptions)
         .filter(options -> options.containsLabels(Stack.LABEL)).map(Mount.VolumeOptions::getDriverConfig).findFirst();
     for (VolumeCopy copy : volume.getCopiesList()) {
-      // A copy beside the home gets no task.
+      // A copy on a node other than the home gets no task.
       if (!volume.getNodeId().isEmpty() && !volume.getNodeId().equals(copy.getNodeId())) {
         continue;
       }
@@ -214,11 +214,11 @@ final class HomePlan {
       checkHome(volume);
     });
     Set<String> homes = Set.copyOf(places.keySet());
-    // A home without a node lets services start anywhere, as a user may have asked for. Once they are gone it says nothing.
+    // A home without a node lets services start anywhere, possibly on request. Once they are removed it is meaningless.
     group.stream().filter(volume -> !volume.getHasHome() || volume.getNodeId().isEmpty() && volume.getUsersCount() == 0)
         .forEach(volume -> find(volume, users, homes).ifPresent(node -> places.putIfAbsent(node, volume)));
     if (places.size() > 1) {
-      // A move may be under way. It must not hold up a deploy that mounts nothing new.
+      // A move may be in progress. It must not block a deploy that mounts nothing new.
       boolean isNew = !group.stream().allMatch(LocalVolume::getHasHome) || !users.stream().allMatch(this::mountsNothingNew);
       (isNew ? refusals : warnings).add(String.join(" and ", users.stream().map(HomePlan::name).toList()) + " would need "
           + places.entrySet().stream()
@@ -328,7 +328,7 @@ final class HomePlan {
     return found.stream().findFirst();
   }
 
-  /** A folder beside the file is on this machine. If no task can run here, the user has put it on the nodes that they run on. */
+  /** A directory next to the Compose file is on this machine. If no task can run here, the user has put it on their nodes. */
   private Optional<String> here(LocalVolume folder, List<ServiceSpec> users) {
     Optional<Node> own = Optional.ofNullable(nodes.get(answer.getNodeId())).filter(node -> typedOnManager
         && allAllow(users, node) && !NodeFitness.drained(node) && !NetworkCarrier.runsProcesses(node.getDescription()));
@@ -355,7 +355,7 @@ final class HomePlan {
     }
   }
 
-  /** Says it once, when it begins. */
+  /** Warns only when the condition first arises. */
   private void warnOfWriters(ServiceSpec spec, LocalVolume volume) {
     if (writers(spec, volume).isPresent()
         && (!volume.getHasHome() || before(spec).flatMap(old -> writers(old, volume)).isEmpty())) {

@@ -33,9 +33,9 @@ import java.util.stream.Stream;
  */
 final class ImageVolumes {
 
-  /** A silent node must not hold up a deploy. */
+  /** An unresponsive node must not block a deploy. */
   private static final int LONGEST_SECONDS = 3;
-  /** Programs expect to lose what is here, and a home would cost them their failover. */
+  /** Programs expect to lose data in these paths, and pinning them would prevent failover. */
   private static final List<String> TEMPORARY = List.of("/tmp", "/run", "/var/tmp", "/var/run", "/var/cache", "/var/log");
 
   private final Project project;
@@ -49,7 +49,7 @@ final class ImageVolumes {
     this.stored = stored;
   }
 
-  /** Keeps what earlier deploys added, also if nobody can say now what the image declares. */
+  /** Keeps mounts from earlier deploys, even if the image's volumes are currently unknown. */
   void keepStored() {
     wanted.services.replaceAll((name, spec) -> !stored.containsKey(name) ? spec : with(spec, Stream.concat(mounts(spec).stream(),
         mounts(stored.get(name).getSpec()).stream()
@@ -57,10 +57,10 @@ final class ImageVolumes {
   }
 
   /**
-   * Asks the nodes about the images, once these are chosen.
+   * Queries the nodes about the selected images.
    *
-   * @param makesHomes whether all managers know homes
-   * @return whether a service got or lost a volume
+   * @param makesHomes whether all managers support homes
+   * @return whether a service gained or lost a volume
    */
   boolean follow(Invocation in, BooleanSupplier makesHomes) {
     ImagesBlockingStub nodes = in.images().withDeadlineAfter(LONGEST_SECONDS, TimeUnit.SECONDS);
@@ -78,7 +78,7 @@ final class ImageVolumes {
     List<Mount> mounts = new ArrayList<>(mounts(spec));
     mounts.removeIf(mount -> isFromImage(name, mount) && !paths.contains(mount.getTarget()));
     for (String path : paths.stream().filter(path -> !covers(spec, path)).toList()) {
-      // A service that runs would be restarted by a new mount, and lose what it has.
+      // A new mount would restart a running service, which would lose its data.
       if (spec.hasReplicated() && !stored.containsKey(name) && makesHomes.getAsBoolean()) {
         Mount.Builder mount = Mount.newBuilder().setType(Mount.Type.VOLUME).setSource(SlotVolumes.template(name, path));
         mount.setTarget(path).getVolumeOptionsBuilder().putLabels(VolumeNames.LABEL, "true")
@@ -96,7 +96,7 @@ final class ImageVolumes {
     return warnings;
   }
 
-  /** Files have no reason to write the label's default on a volume without a name, so it marks what was added here. */
+  /** Files have no reason to set the label's default on an anonymous volume, so it marks the mounts added here. */
   private static boolean isFromImage(String service, Mount mount) {
     return mount.getVolumeOptions().getLabelsOrDefault(VolumeNames.LABEL, "").equals("true")
         && mount.getSource().equals(SlotVolumes.template(service, mount.getTarget()));

@@ -146,7 +146,7 @@ record MountTranslation(Project project, Service service, List<Problem> problems
           continue;
         }
         switch (pair[0]) {
-          case "noexec", "nosuid", "nodev", "defaults" -> { /* what an Engine does anyway */ }
+          case "noexec", "nosuid", "nodev", "defaults" -> { /* the Engine's defaults */ }
           case "size" -> mount.getTmpfsOptionsBuilder().setSizeBytes(Sizes.parseBytes(pair[1]).orElseThrow());
           case "mode" -> mount.getTmpfsOptionsBuilder().setMode(Integer.parseInt(pair[1], OCTAL));
           case "ro" -> mount.setReadonly(true);

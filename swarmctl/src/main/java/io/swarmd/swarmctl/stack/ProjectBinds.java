@@ -34,9 +34,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Turns the bind mounts below the project's folder into what other nodes can have (docs/reference/compose-files/deploys.md, 10).
- * No rule separates settings from data, so a wrong guess must lose nothing: only what no task writes is sent again by each
- * deploy. A bind that stays in a spec is used in place.
+ * Converts bind mounts under the project directory into objects available on other nodes
+ * (docs/reference/compose-files/deploys.md, 10). No rule separates settings from data, so a wrong guess must lose nothing: each
+ * deploy re-uploads only paths that no task writes. A bind that stays in a spec is used in place.
  */
 final class ProjectBinds {
 
@@ -44,7 +44,7 @@ final class ProjectBinds {
 
   /** To show to the user. */
   final List<Problem> warnings = new ArrayList<>();
-  /** The configs and secrets that have filled a volume, and stay as they are; with the warning for a folder that has changed. */
+  /** The configs and secrets that have seeded a volume and are no longer updated, with the warning for a changed directory. */
   final Map<String, Problem> usedUp = new LinkedHashMap<>();
 
   private final Project project;
@@ -67,9 +67,9 @@ final class ProjectBinds {
   }
 
   /**
-   * @param mayUseInPlace whether tasks can mount a path of this machine: it is a node, and the user has the right
-   * @param sendsAll also what services have mounted from their nodes until now
-   * @param noFolders why the cluster cannot take packed folders, if it cannot
+   * @param mayUseInPlace whether tasks can mount a local path: this machine is a node, and the user is permitted
+   * @param sendsAll also upload paths that services so far mounted from their nodes
+   * @param noFolders why the cluster does not support packed directories, if so
    */
   ProjectBinds(Project project, StackSpecs wanted, StoredStack stored, Predicate<Path> mayUseInPlace, boolean sendsAll,
       Supplier<Optional<String>> noFolders, List<Problem> problems) {
@@ -85,7 +85,7 @@ final class ProjectBinds {
 
   /** Changes the wanted services, and adds the configs and secrets that they need. */
   void translate() {
-    // All paths are below the root folder, and those are meant to be the nodes'.
+    // A project in the root directory contains all paths, which then refer to the nodes.
     if (project.directory().getNameCount() == 0) {
       return;
     }
@@ -128,13 +128,13 @@ final class ProjectBinds {
     send(bind, inPlace);
   }
 
-  /** The outermost path that some service writes, if this one is in it. Then all who mount it must see the same files. */
+  /** The outermost path containing this one that a service writes. All services that mount it must see the same files. */
   private Optional<Path> written(Path source) {
     return binds.stream().filter(other -> !other.mount().getReadonly()).map(Bind::source).filter(source::startsWith)
         .min(Comparator.comparing(Path::getNameCount));
   }
 
-  /** Data stays where it is, whether the next deploy is typed on a node or elsewhere. */
+  /** Data stays where it is, whether the next deploy runs on a node or elsewhere. */
   private void translateData(Bind bind, Path written) {
     if (allStoredMounts().anyMatch(mount -> mount.getType() == Mount.Type.VOLUME && mount.getSource().equals(volume(written)))) {
       mountVolume(bind, written, true);
@@ -163,7 +163,7 @@ final class ProjectBinds {
     return stored.services.keySet().stream().flatMap(this::storedMounts);
   }
 
-  /** Where running services have a path of the project. The project may have been in another folder at the last deploy. */
+  /** Where running services have a path of the project. The project may have been in another directory at the last deploy. */
   private Optional<Path> storedSource(Path source, Stream<Mount> mounts) {
     Set<String> targets = binds.stream().filter(bind -> bind.source().equals(source)).map(bind -> bind.mount().getTarget())
         .collect(Collectors.toSet());
@@ -179,7 +179,7 @@ final class ProjectBinds {
         .setSource(source.toString()));
   }
 
-  /** Then a folder is that of the node, as it was for the releases that the cluster runs. */
+  /** If so, the directory is mounted from the node, as in the releases that the cluster runs. */
   private boolean staysForOlderNodes(Bind bind) {
     Optional<String> reason = noFolders.get();
     reason.ifPresent(why -> warnings.add(problem(bind, "mounts " + bind.source() + " of the node that runs the task, and does "
@@ -252,7 +252,7 @@ final class ProjectBinds {
     String path = relative(folder);
     String plain = path.replaceAll("[^a-zA-Z0-9_.-]", "-");
     String name = project.name() + "_" + plain;
-    // Two folders, or a folder and a volume of the files, must never get one name. Only what is always so may decide that.
+    // Two directories, or a directory and a declared volume, must never share a name. The name may depend only on stable facts.
     return name + (plain.isEmpty() ? "" : "-") + Sha256.hex(path).substring(0, 6);
   }
 
@@ -285,7 +285,7 @@ final class ProjectBinds {
     }
   }
 
-  /** A change of the folder must not restart the services, as it would not reach them. */
+  /** A change of the directory must not restart the services, as it would not reach them. */
   private void keepFirstContent(Bind bind, Path folder, String name) {
     List<ContainerSpec> users = stored.services.values().stream().map(user -> user.getSpec().getTask().getContainer()).toList();
     boolean isSecret = users.stream().flatMap(user -> user.getSecretsList().stream())

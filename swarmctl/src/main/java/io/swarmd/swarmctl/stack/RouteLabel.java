@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Makes the label {@code swarmd.route} of {@code x-route}, and adds what only the Compose file knows. */
+/** Converts {@code x-route} to the label {@code swarmd.route}, adding details from the Compose file. */
 final class RouteLabel {
 
   private static final String ATTRIBUTE = "x-route";
@@ -19,7 +19,7 @@ final class RouteLabel {
   /**
    * Empty if the service has no routes.
    *
-   * @param problems gets what is wrong
+   * @param problems collects errors
    */
   static Optional<String> of(Project project, Service service, List<Problem> problems) {
     String labelled = service.deploy().labels().get(Route.LABEL);

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A file or folder of this machine as the data of a config or secret (docs/reference/compose-files/deploys.md, 10).
+ * A file or directory of this machine as the data of a config or secret (docs/reference/compose-files/deploys.md, 10).
  *
  * @param file what was read
  * @param isPrivate whether it must be a secret, because everybody who sees a config can read it
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 record SentFile(PackedFile file, ByteString data, boolean isPrivate, boolean isPacked) {
 
-  /** Managers take less than this. */
+  /** Exclusive size limit of the managers. */
   static final int CONFIG_BOUND = 1000 << 10;
   static final int SECRET_BOUND = 500 << 10;
 
@@ -49,11 +49,11 @@ record SentFile(PackedFile file, ByteString data, boolean isPrivate, boolean isP
   }
 
   /**
-   * Reads a file or a folder.
+   * Reads a file or a directory.
    *
-   * @param keepsOwners for files that tasks write. Otherwise what all may read belongs to root, so that it is the same from
-   *     every machine
-   * @param secrets files that are private whatever their modes are
+   * @param keepsOwners for files that tasks write. Otherwise world-readable files belong to root, so that the result is the same
+   *     on every machine
+   * @param secrets files that are private regardless of mode
    */
   static SentFile read(Path source, boolean keepsOwners, Set<Path> secrets) throws UnsendableException {
     Reader reader;
@@ -79,7 +79,7 @@ record SentFile(PackedFile file, ByteString data, boolean isPrivate, boolean isP
     return new SentFile(file, data, isPrivate, !isPlain);
   }
 
-  /** Stops at the limits, so that a folder of any size is judged quickly. */
+  /** Stops at the limits, so that a directory of any size is judged quickly. */
   private static final class Reader {
 
     private static final int OTHERS_READ = 04;

@@ -40,7 +40,7 @@ final class ServiceImages {
   /** Names of images of this machine's Engine, by service. */
   private final Map<String, String> local = new HashMap<>();
   private final Set<String> building = new HashSet<>();
-  /** Images about which no Engine could be asked. */
+  /** Images for which no Engine could be queried. */
   private final Set<String> unanswered = new HashSet<>();
   private RegistryImages registries;
   private DockerProgram docker;
@@ -159,7 +159,7 @@ final class ServiceImages {
 
   private static ServiceSpec withLocal(ServiceSpec wanted, String image, List<Platform> platforms) {
     ServiceSpec.Builder spec = with(wanted, image, platforms).toBuilder();
-    // Stock Docker Engines would ask a registry for it, so no task is for them.
+    // Stock Docker Engines would try to pull it, so they get no tasks.
     spec.getAnnotationsBuilder().putLabels(ServiceTranslation.IMAGE_LABEL, image)
         .putLabels(ServiceOption.BUILT_IMAGE.label(), image);
     return spec.build();
@@ -181,7 +181,7 @@ final class ServiceImages {
       new ImageBuild(project, service, service.build().orElseThrow(), other -> local(project.services().get(other)))
           .run(docker(service), repository, in.on(StackCommands.QUIET.name()));
     }
-    // What docker prints of a build is not the id for each Engine.
+    // With some Engines, docker's build output is not the image id.
     String id = docker(service).ask("image", "inspect", "--format", "{{.Id}}", found).orElseThrow(() -> new CommandException(
         project.problem("is never, and the Engine here has no image " + found + ": pull or build it first", "services",
             service.name(), "pull_policy").toString()));

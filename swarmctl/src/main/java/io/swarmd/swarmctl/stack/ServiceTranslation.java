@@ -63,7 +63,7 @@ import java.util.stream.Stream;
  * Translates a Compose service into exactly the spec that {@code docker stack deploy} writes, so that switching between the two
  * restarts nothing. Networks, secrets and configs are referred to by name, not yet by id.
  *
- * @param problems gets what a cluster cannot do
+ * @param problems collects unsupported settings
  */
 record ServiceTranslation(Project project, Service service, List<Problem> problems) {
 
@@ -128,7 +128,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     return key.replace('.', '-');
   }
 
-  /** What the spec leaves out or changes. */
+  /** Warnings about settings that the spec omits or changes. */
   List<Problem> warnings() {
     List<Problem> warnings = new ArrayList<>();
     if (ports().size() < service.networking().ports().size()) {
@@ -304,7 +304,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
         case "apparmor=unconfined" ->
             privileges.getApparmorBuilder().setMode(Privileges.AppArmorOpts.AppArmorMode.DISABLED);
         case "label=disable" -> privileges.getSelinuxContextBuilder().setDisable(true);
-        case "apparmor=docker-default", "seccomp=builtin" -> { /* what an Engine does anyway */ }
+        case "apparmor=docker-default", "seccomp=builtin" -> { /* the Engine's defaults */ }
         case String profile when profile.startsWith("seccomp=") -> privileges.getSeccompBuilder()
             .setMode(Privileges.SeccompOpts.SeccompMode.CUSTOM).setProfile(seccompProfile(profile.split("=", 2)[1]));
         case String label when label.matches("label=(user|role|type|level):.+") ->

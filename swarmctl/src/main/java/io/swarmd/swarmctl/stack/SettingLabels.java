@@ -87,9 +87,9 @@ final class SettingLabels {
   private SettingLabels() {}
 
   /**
-   * The labels of a service by their names.
+   * The labels of a service, by name.
    *
-   * @param problems gets what a cluster cannot do
+   * @param problems collects unsupported settings
    */
   static Map<String, String> of(Project project, Service service, List<Problem> problems) {
     Map<String, String> labels = new LinkedHashMap<>();
@@ -115,8 +115,8 @@ final class SettingLabels {
   }
 
   /**
-   * Nodes make the folders that {@code docker compose up} would make beside the file. What is already here is to have content
-   * there, too, and other paths are those of the nodes: an empty folder would only hide that one is missing.
+   * Nodes create the directories that {@code docker compose up} would create next to the file. Paths that exist here should have
+   * content there too, and other paths belong to the nodes: an empty directory would hide that one is missing.
    */
   private static String missingFolders(Project project, Service service) {
     return service.storage().volumes().stream()

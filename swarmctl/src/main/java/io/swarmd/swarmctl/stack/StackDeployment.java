@@ -66,7 +66,7 @@ final class StackDeployment {
     new StackDeployment(in, project).deploy();
   }
 
-  /** What a member of a team would deploy. Asks no registry, and builds no image. */
+  /** The objects that a team member would deploy. Queries no registry and builds no image. */
   static TestDeploymentRequest specs(Invocation in, Project project) {
     StackDeployment deployment = new StackDeployment(in, project);
     deployment.translateBinds(deployment.allowedPaths().orElse(Set.of())::contains);
@@ -102,7 +102,7 @@ final class StackDeployment {
     ServiceImages images = new ServiceImages(in, project, !isDryRun);
     wanted.services.replaceAll((name, spec) ->
         images.choose(wanted.source(name), spec, Optional.ofNullable(stored.services.get(name)).map(Service::getSpec)));
-    // Members may not ask nodes about images.
+    // Members may not query nodes for images.
     if (allowed.isEmpty() && ofImages.follow(in, () -> olderManager().isEmpty())) {
       volumes.check();
     }
@@ -141,7 +141,7 @@ final class StackDeployment {
     return binds;
   }
 
-  /** Says why the cluster cannot take packed folders. Users who see no nodes get the managers' refusal instead. */
+  /** Why the cluster does not support packed directories. Users who cannot see nodes get the managers' error instead. */
   private Optional<String> noFolders() {
     return olderManager().or(() -> Optional.of("no node has both swarmd and a Docker Engine")
         .filter(_ -> !nodes.isEmpty() && nodes.stream().noneMatch(NodeRules::unpacksFolders)));
@@ -182,8 +182,8 @@ final class StackDeployment {
   }
 
   /**
-   * Earlier releases made no job of a service that only services with a profile wait for. A mode cannot change, so it goes on as
-   * it is; others can wait for it if it is not restarted after a success.
+   * Earlier releases did not turn a service into a job if only services with a profile wait for it. A mode cannot change, so it
+   * is kept; others can wait for the service if it is not restarted after success.
    */
   private ServiceSpec withStoredMode(String name, ServiceSpec spec) {
     Service service = stored.services.get(name);

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The objects that a project asks for, each by its name. Services refer to the others by name, not yet by id. */
+/** The objects that a project declares, by name. Services refer to the others by name, not yet by id. */
 final class StackSpecs {
 
   static final String SERVICE = "service";
@@ -33,10 +33,10 @@ final class StackSpecs {
   static final String CONFIG = "config";
   static final String BRIDGE = "bridge";
 
-  /** Each comes after those that it waits for. */
+  /** Services are in dependency order. */
   final List<Problem> warnings = new ArrayList<>();
   final Map<String, ServiceSpec> services = new LinkedHashMap<>();
-  /** Without external ones, as are the others. */
+  /** Excludes external objects, as do the other maps. */
   final Map<String, NetworkSpec> networks = new LinkedHashMap<>();
   final Map<String, SecretSpec> secrets = new LinkedHashMap<>();
   final Map<String, ConfigSpec> configs = new LinkedHashMap<>();
@@ -45,10 +45,10 @@ final class StackSpecs {
 
   private final Project project;
   private final List<Problem> problems;
-  /** The attribute that asks for an object, by its kind and name. */
+  /** The attribute that declares an object, by its kind and name. */
   private final Map<List<String>, List<String>> origins = new HashMap<>();
 
-  /** @param problems gets what a cluster cannot do */
+  /** @param problems collects unsupported settings */
   StackSpecs(Project project, List<Problem> problems) {
     this.project = project;
     this.problems = problems;
@@ -80,7 +80,7 @@ final class StackSpecs {
     List.copyOf(unordered.keySet()).forEach(name -> addInOrder(name, unordered));
   }
 
-  /** A service that is stored before one that it waits for would take the last version of that one for ready. */
+  /** A service stored before its dependency would treat the dependency's previous version as ready. */
   private void addInOrder(String name, Map<String, ServiceSpec> unordered) {
     ServiceSpec spec = unordered.remove(name);
     if (spec != null) {
@@ -99,7 +99,7 @@ final class StackSpecs {
     origins.putIfAbsent(List.of(CONFIG, spec.getAnnotations().getName()), origin);
   }
 
-  /** The path of the attribute that asks for an object, such as {@code services, web}. */
+  /** The path of the attribute that declares an object, such as {@code services, web}. */
   List<String> origin(String kind, String name) {
     return origins.getOrDefault(List.of(kind, name), List.of());
   }

@@ -28,8 +28,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Gives the local volumes and data folders of a stack their homes (docs/reference/orchestration/sticky-slots-and-volume-homes.md,
- * 24.10).
+ * Gives the local volumes and data directories of a stack their homes
+ * (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.10).
  */
 final class StackVolumes {
 
@@ -40,7 +40,7 @@ final class StackVolumes {
   private final Set<String> warned = new HashSet<>();
   private List<HomePlan.Group> groups = List.of();
 
-  /** @param wanted the specs by name. Their nameless volumes get names here, so the map has to be the one that is deployed. */
+  /** @param wanted the specs by name. Their anonymous volumes are named here, so this must be the map that is deployed. */
   StackVolumes(Invocation in, Project project, Map<String, ServiceSpec> wanted, Map<String, Service> stored) {
     this.in = in;
     this.project = project;
@@ -49,9 +49,9 @@ final class StackVolumes {
   }
 
   /**
-   * Asks the nodes what they have, and prints warnings. Changes nothing in the cluster. Call it again if the mounts change.
+   * Queries the nodes' volumes and prints warnings. Changes nothing in the cluster. Call again if the mounts change.
    *
-   * @throws CommandException if a task could start without its data, or beside another container that writes to it
+   * @throws CommandException if a task could start without its data, or while another container writes to it
    */
   void check() {
     groups = List.of();
@@ -92,7 +92,7 @@ final class StackVolumes {
     }
   }
 
-  /** A volume may have got another name, or the project another folder. Its tasks would then begin empty. */
+  /** A volume may have been renamed, or the project moved. Its tasks would then start without data. */
   private void checkLeftBehind(List<String> mounted) {
     for (LocalVolume old : LocalVolumes.stored(in)) {
       String name = old.getName();
@@ -116,14 +116,16 @@ final class StackVolumes {
     }
   }
 
-  /** What services will mount in the places where they have this now. */
+  /** The sources that services will mount where they now mount this one. */
   private Stream<String> successors(String name) {
     return wanted.values().stream().flatMap(spec -> mounts(spec).stream().filter(mount -> storedMount(spec, mount.getTarget())
         .filter(old -> VolumeNames.mounted(old, spec).contains(name)).isPresent())
         .flatMap(mount -> VolumeNames.mounted(mount, spec).stream()));
   }
 
-  /** Whether running services read the folder from their nodes, and none writes to it. Its cure is to send it, not a home. */
+  /**
+   * Whether running services read the directory from their nodes, and none writes to it. The fix is to upload it, not to pin it.
+   */
   private boolean isSettingsFromBefore(Mount folder) {
     Predicate<Mount> same = mount -> mount.getSource().equals(folder.getSource());
     return wanted.values().stream().flatMap(spec -> mounts(spec).stream()).filter(same).allMatch(Mount::getReadonly)
@@ -135,14 +137,14 @@ final class StackVolumes {
   }
 
   private boolean isInProject(Mount mount) {
-    // All paths are below the root folder, and those are meant to be the nodes'.
+    // A project in the root directory contains all paths, which then refer to the nodes.
     return mount.getType() == Mount.Type.BIND && project.directory().getNameCount() > 0
         && Path.of(mount.getSource()).startsWith(project.directory());
   }
 
   /**
-   * Compose keeps a nameless volume when it replaces its container, and a swarm does not. A service that runs with one keeps it:
-   * with a name it would be restarted, and lose what it has.
+   * Compose keeps an anonymous volume when it replaces a container; a swarm does not. A running service keeps its anonymous
+   * volume: naming it would cause a restart and lose the data.
    */
   private ServiceSpec withNames(ServiceSpec spec, boolean alsoNew) {
     if (!spec.hasReplicated() || Schedule.isSet(spec.getAnnotations())
@@ -193,7 +195,7 @@ final class StackVolumes {
   /** Stores the homes. Call this before services are stored, or their first tasks go to any node. */
   void make() {
     CreateHomesRequest.Builder request = CreateHomesRequest.newBuilder();
-    // The specs have got their platforms since the check.
+    // Platforms were added to the specs after the check.
     groups.stream().filter(group -> !group.fresh().isEmpty()).forEach(group -> request.addGroupsBuilder()
         .addAllNames(group.names()).setNodeId(group.nodeId())
         .addAllUsers(group.nodeId().isEmpty() ? group.users().stream().map(wanted::get).toList() : List.of()));

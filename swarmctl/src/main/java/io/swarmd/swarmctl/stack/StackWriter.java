@@ -132,7 +132,7 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
     return updated.getService();
   }
 
-  /** The files say all of the spec, so a schedule, the scaler or an update that wrote meanwhile is no reason to stop halfway. */
+  /** The files define the whole spec, so a concurrent write by a schedule, the scaler or an update is no reason to abort. */
   private UpdateServiceResponse update(Service seen, ServiceSpec spec) {
     Service service = seen;
     for (int tries = 1;; tries++) {

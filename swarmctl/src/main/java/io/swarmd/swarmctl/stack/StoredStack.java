@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What the cluster has of a stack and of what it uses, each by its name. A deploy adds what it stores. */
+/** The stored objects that a stack has or uses, by name. A deploy adds those it stores. */
 final class StoredStack {
 
   /** Those of the stack. */

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The secrets and configs of mounts that no service of a stack has, in no version that a rollback can reach. By their names. */
+/** The secrets and configs of mounts, by name, that no service of a stack uses in any version a rollback can reach. */
 record UnusedFiles(Map<String, Secret> secrets, Map<String, Config> configs) {
 
   /** @param coming specs that are not stored yet */
@@ -36,7 +36,7 @@ record UnusedFiles(Map<String, Secret> secrets, Map<String, Config> configs) {
     spec.getTask().getContainer().getConfigsList().forEach(config -> configs.remove(config.getConfigName()));
   }
 
-  /** Each with its kind in front. */
+  /** Each is prefixed with its kind. */
   List<String> names() {
     return Stream.concat(secrets.keySet().stream().map("secret "::concat), configs.keySet().stream().map("config "::concat))
         .toList();

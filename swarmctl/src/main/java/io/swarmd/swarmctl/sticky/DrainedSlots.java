@@ -40,9 +40,9 @@ public final class DrainedSlots {
   }
 
   /**
-   * Prepares to follow a drain. Call this before the drain, as a small volume may have moved by the first look after it.
+   * Prepares to follow a drain. Call this before the drain, as a small volume may have moved by the first poll.
    *
-   * @return follows it, and fails if data that should move cannot
+   * @return follows the drain, and fails if data that should move cannot
    */
   public static Runnable of(Invocation in, String nodeId) {
     DrainedSlots slots = new DrainedSlots(in, nodeId);
@@ -68,7 +68,7 @@ public final class DrainedSlots {
     }
   }
 
-  /** Returns whether a move is under way. */
+  /** Returns whether a move is in progress. */
   private boolean poll() {
     left.clear();
     boolean underWay = false;

@@ -71,7 +71,7 @@ public final class StickySlots {
         }, List.of(FORCE), StickySlots::setHome);
   }
 
-  /** @param volumes the names of its volumes that have homes of their own, which decide before that of the slot */
+  /** @param volumes the names of its volumes with their own homes, which take precedence over the slot's */
   private record Released(Resource stored, ShownHome shown, List<String> volumes) {}
 
   /** Finds a slot that may get another node. */

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /** Marks canaries, and the sets of blue-green updates that get no traffic, in lists of tasks. */
 record TaskRoles(Map<String, Service> services) {
 
-  /** Asks only for services that have such updates. */
+  /** Queries only services that have such updates. */
   static TaskRoles ask(Invocation in, List<Task> tasks) {
     List<String> ids = tasks.stream().filter(task -> task.getTaskSet() != 0
         || task.getServiceAnnotations().containsLabels(RolloutPolicy.CANARY)

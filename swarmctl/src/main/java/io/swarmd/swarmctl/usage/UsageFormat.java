@@ -22,9 +22,9 @@ final class UsageFormat {
   private UsageFormat() {}
 
   /**
-   * In percent of one processor, as {@code docker stats} counts.
+   * In percent of one CPU, as in {@code docker stats}.
    *
-   * @param mostNanoCpus what may be used; 0 for no limit
+   * @param mostNanoCpus the limit; 0 for none
    */
   static String cpu(UsageRates use, long mostNanoCpus) {
     String used = use.hasCpus() ? String.format(Locale.ROOT, "%.1f%%", use.getCpus() * 100) : NONE;

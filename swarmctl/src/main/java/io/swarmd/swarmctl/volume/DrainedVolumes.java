@@ -40,7 +40,7 @@ public final class DrainedVolumes {
   private final MoveHomesRequest.Builder request;
   private final List<String> notes = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
-  /** Folders and the like, and the volumes that their services mount too. */
+  /** Directories and the like, and the volumes that their services mount too. */
   private final List<String> staying = new ArrayList<>();
   /** The last line printed for each volume that moves. */
   private final Map<String, String> said = new TreeMap<>();

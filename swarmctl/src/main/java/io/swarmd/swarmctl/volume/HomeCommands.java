@@ -33,7 +33,7 @@ public final class HomeCommands {
 
   static final Flag LOCAL = Flag.toggle("--local", "list only local volumes; -q and --format then apply to them");
   static final Flag NODE = Flag.text("--node", "delete only the copy of a local volume on this node");
-  /** With cluster volumes, --force keeps the storage. It must not be what deletes that of a local one unasked. */
+  /** For cluster volumes --force keeps the storage, so it must not delete a local volume without confirmation. */
   static final Flag YES = Flag.toggle("--yes", "-y", "delete a local volume without confirmation");
   private static final Flag FORCE = Flag.toggle("--force", "-f", "do not prompt for confirmation");
 

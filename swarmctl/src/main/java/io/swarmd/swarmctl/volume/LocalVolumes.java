@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Asks the manager for local volumes, and describes them. */
+/** Queries the manager for local volumes, and describes them. */
 public final class LocalVolumes {
 
   private LocalVolumes() {}
@@ -26,7 +26,7 @@ public final class LocalVolumes {
     try {
       return Optional.of(in.localVolumes().listLocalVolumes(request.build()));
     } catch (StatusRuntimeException refused) {
-      // An earlier manager takes every method that it does not know as one for admins.
+      // An older manager treats every unknown method as admin-only.
       if (refused.getStatus().getCode() == Status.Code.UNIMPLEMENTED
           || ReasonCode.LOCAL_VOLUMES_UNKNOWN.isIn(refused.getMessage())) {
         return Optional.empty();
@@ -35,7 +35,7 @@ public final class LocalVolumes {
     }
   }
 
-  /** All volumes that have a home or a service. Asks no node. */
+  /** All volumes that have a home or a service. Queries no node. */
   public static List<LocalVolume> stored(Invocation in) {
     return list(in, ListLocalVolumesRequest.newBuilder().setStoredOnly(true)).map(ListLocalVolumesResponse::getVolumesList)
         .orElse(List.of());

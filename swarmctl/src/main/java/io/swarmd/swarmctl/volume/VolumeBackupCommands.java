@@ -40,7 +40,7 @@ final class VolumeBackupCommands {
   private static final Flag FORCE = Flag.toggle("--force", "-f", "do not prompt for confirmation");
   private static final ArgumentRule ONE = ArgumentRule.one("volume name missing", "the command takes exactly 1 argument");
   private static final Duration LOOK = Duration.ofMillis(300);
-  /** About as many looks as an election and the leader's start may take. */
+  /** Roughly the number of polls that an election and the leader's start may take. */
   private static final int MOST_MISSES = 20;
 
   private static final Listing<BackupSnapshot> BACKUPS = Listing.<BackupSnapshot>of(2, VolumeBackupCommands::id, Output::json)
@@ -88,7 +88,7 @@ final class VolumeBackupCommands {
     return snapshot.getTagsList().contains(VolumeBackup.DUMP);
   }
 
-  /** A day counts to its end. */
+  /** A date includes the whole day. */
   private static Predicate<BackupSnapshot> wanted(String typed) {
     if (typed.matches("[0-9a-f]{8,64}")) {
       return snapshot -> snapshot.getId().startsWith(typed);
@@ -131,7 +131,7 @@ final class VolumeBackupCommands {
     }
   }
 
-  /** The end of the question; empty if the home stays. */
+  /** The end of the prompt; empty if the home does not change. */
   static String moveOfHome(LocalVolume volume, Node chosen) {
     return volume.getNodeId().equals(chosen.getId()) ? ""
         : " Its home moves" + (volume.getNodeName().isEmpty() ? "" : " from " + volume.getNodeName()) + " to "
@@ -152,7 +152,7 @@ final class VolumeBackupCommands {
     });
   }
 
-  /** Follows a run to its end, also to another leader. It goes on if this program is ended. */
+  /** Follows a run to completion, across leader changes. The run continues if this program exits. */
   private static VolumeRun await(Invocation in, VolumeRun begun) {
     String shown = "";
     for (int misses = 0; ; in.sleep(LOOK)) {

@@ -105,7 +105,7 @@ public final class VolumeCommands {
     }
   }
 
-  /** Empty if a cluster volume has that id or name. Only otherwise are the nodes asked. */
+  /** Empty if a cluster volume has that id or name; the nodes are then not queried. */
   private static Optional<LocalVolume> local(Invocation in, String typed) {
     return !in.given(HomeCommands.NODE.name()) && in.control().listVolumes(ListVolumesRequest.getDefaultInstance())
         .getVolumesList().stream().anyMatch(volume -> volume.getId().equals(typed) || name(volume).equals(typed))

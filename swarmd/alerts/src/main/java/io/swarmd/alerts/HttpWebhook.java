@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Posts messages in one form that Slack, Discord, Mattermost and ntfy all take. Each ignores what is for the others. */
+/** Posts messages in one format that Slack, Discord, Mattermost and ntfy all accept. Each ignores the others' fields. */
 public record HttpWebhook(Executor workers, Duration timeout) implements WebhookSender {
 
   public HttpWebhook(Executor workers) {
@@ -32,9 +32,9 @@ public record HttpWebhook(Executor workers, Duration timeout) implements Webhook
   }
 
   private static String body(WebhookSettings to, String text, List<Notice> notices) {
-    // In a code block, names and errors are no markup and mention nobody. Slack reads angle brackets even there.
+    // A code block disables markup and mentions in names and errors. Slack parses angle brackets even there.
     String block = "```\n" + text.replace('`', '\'') + "\n```";
-    // ntfy makes a line break of a backslash and an n, unless a word joiner stands between them.
+    // ntfy turns a backslash and an n into a line break, unless a word joiner separates them.
     String plain = text.replace("\\n", "\\\u2060n");
     ObjectNode body = JsonNodeFactory.instance.objectNode().put("message", plain).put("swarm", to.getName())
         .put("text", block.replace('<', '\u2039').replace('>', '\u203a')).put("unfurl_links", false).put("content", block);
@@ -50,7 +50,7 @@ public record HttpWebhook(Executor workers, Duration timeout) implements Webhook
     return body.toString();
   }
 
-  /** The answer's body is not read: it may repeat the URL. */
+  /** The response body is not read: it may echo the URL. */
   private Optional<String> post(WebhookSettings to, String body) {
     URI url = URI.create(to.getUrl());
     Map<String, String> headers = Map.of(

@@ -46,28 +46,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the beginning and the end of each problem to the webhook. A notice is stored before it is sent, and removed when the
- * receiver has taken it, so a new leader goes on where the last one stopped. Without a webhook nothing wakes this loop.
+ * Notifies the webhook when a problem opens or resolves. A notice is stored before it is sent and removed once the receiver
+ * accepts it, so a new leader can resume. Without a webhook nothing wakes this loop.
  */
 public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
 
   private static final Logger log = LoggerFactory.getLogger(WebhookLoop.class);
 
-  /** One crash with a restart is no message. */
+  /** A single crash and restart sends no alert. */
   private static final Duration BEGINS_AFTER = Duration.ofSeconds(20);
   /** A service that keeps crashing has one problem, not many. */
   private static final Duration ENDS_AFTER = Duration.ofMinutes(1);
-  /** Changes gather for this long, so that what has one cause is one message. Receivers limit the rate, too. */
+  /** Changes are batched for this long, so that one cause yields one message. Receivers also have rate limits. */
   private static final Duration GATHER = Duration.ofSeconds(2);
-  /** No change shows that a manager is silent or a certificate overdue. */
+  /** Unresponsive managers and overdue certificates cause no store change. */
   private static final Duration SWARM_PERIOD = Duration.ofSeconds(20);
   private static final CallPolicy DELIVERY =
       CallPolicy.withTimeout(Duration.ofMinutes(1)).retryAfter(Duration.ofSeconds(5), Duration.ofMinutes(5));
-  /** Limits of the stored state. Further beginnings and ends wait for room. */
+  /** Limits of the stored state. Further notices wait for capacity. */
   private static final int MOST_OPEN = 300;
   private static final int MOST_PENDING = 100;
 
-  /** What is looked at. */
+  /** The kind of object to check. */
   enum Subject { NODE, SERVICE, VOLUME, SWARM, MESSAGES }
 
   record Key(Subject subject, String id) {}
@@ -75,7 +75,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
   private static final Key SWARM = new Key(Subject.SWARM, "");
   private static final Key MESSAGES = new Key(Subject.MESSAGES, "");
 
-  /** @param gone since when it has not been there; empty while it is */
+  /** @param gone when the problem disappeared; empty while it persists */
   private record Seen(Problem problem, Instant first, Optional<Instant> gone) {}
 
   private record Answer(WebhookSettings to, long lastNumber, Optional<String> error) {}
@@ -87,7 +87,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
   private final Map<String, Seen> seen = new TreeMap<>();
   private final Map<Key, Set<String>> found = new HashMap<>();
   private final AsyncCall<Void> delivery = newCall(MESSAGES, DELIVERY);
-  /** The last answer, until it is stored. */
+  /** The last response, until it is stored. */
   private Optional<Answer> answer = Optional.empty();
   private Instant nextSend = Instant.MIN;
 
@@ -124,7 +124,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
     nextSend = Instant.MIN;
     delivery.resetBackoff();
     if (isOn(view)) {
-      // A new leader needs a while to see again what the last one saw.
+      // A new leader needs time to detect the open problems again.
       Webhook.state(view.get(Table.SECRET, Webhook.STATE).filter(stored -> !InternalRecord.isUnreadable(stored))).getOpenList()
           .forEach(open -> seen.put(open.getId(), new Seen(open, now, Optional.of(now))));
       view.all(Table.NODE).forEach(node -> enqueue(new Key(Subject.NODE, node.getId())));

@@ -11,10 +11,10 @@ import java.util.concurrent.CompletableFuture;
 public interface WebhookSender {
 
   /**
-   * Does not block, and ends within a time limit.
+   * Does not block, and has a timeout.
    *
    * @param notices what the text is about; none for a test
-   * @return why the receiver has not taken it, without the URL; empty if it has
+   * @return the delivery error, without the URL; empty on success
    */
   CompletableFuture<Optional<String>> send(WebhookSettings to, String text, List<Notice> notices);
 }

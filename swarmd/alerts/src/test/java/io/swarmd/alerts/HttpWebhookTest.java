@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** What a receiver gets, and what is said if it takes nothing. */
+/** The webhook's payload and delivery errors. */
 class HttpWebhookTest {
 
   private static final List<Notice> NOTICES = List.of(Notice.newBuilder().setNumber(7).setProblem(

@@ -88,7 +88,7 @@ public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<
             .map(text -> ProblemRules.of("backup", state.getVolume(), "volume " + state.getVolume(), text).build()).stream());
   }
 
-  /** Only admins see the record. Ids have a blank, which the name of no volume has. */
+  /** Only admins see the record. Ids contain a space, which volume names cannot. */
   private static Stream<Problem> ofSwarmBackups(StoreView visible, Instant now) {
     return SwarmBackupRecord.read(visible.get(Table.RESOURCE, SwarmBackupRecord.ID)
             .filter(stored -> !InternalRecord.isUnreadable(stored))).getPlacesList().stream()

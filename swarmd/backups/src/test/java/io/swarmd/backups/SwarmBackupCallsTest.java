@@ -30,7 +30,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Who learns of the backups that managers make, and what they mean for older managers. */
+/** Visibility of swarm backups, and their effect on older managers. */
 class SwarmBackupCallsTest {
 
   private final BackupsFeature feature = BackupsFeature.withoutStorage();

@@ -13,7 +13,7 @@ import io.swarmd.api.v1.ToTask;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Stands for the services of logs and connections: it keeps their calls open, and notes what reaches them. */
+/** A fake of the log and connection services that keeps calls open and records requests. */
 final class HeldStreams {
 
   final List<Message> received = new ArrayList<>();
@@ -39,7 +39,7 @@ final class HeldStreams {
     };
   }
 
-  /** What a stream has brought so far. */
+  /** The messages received on a stream so far. */
   static final class Answers<T extends Message> implements StreamObserver<T> {
 
     final List<? super T> messages;

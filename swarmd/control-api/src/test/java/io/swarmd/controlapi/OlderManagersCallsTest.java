@@ -22,7 +22,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Calls to a leader of today while a manager of the first release follows it. */
+/** Calls to a current leader with a follower of the first release. */
 class OlderManagersCallsTest {
 
   private static final String REFUSED = " needs a newer swarmd on all managers: upgrade m2 (0.1) first";

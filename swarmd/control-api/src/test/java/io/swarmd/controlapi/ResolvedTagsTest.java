@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 class ResolvedTagsTest {
 
-  /** What every tag means now; empty if that is unknown. */
+  /** The id that every tag resolves to; empty if unknown. */
   private String tagged = "sha256:one";
   private Optional<ImageLookup.Missing> missing = Optional.empty();
   private CompletableFuture<Void> answered = CompletableFuture.completedFuture(null);
@@ -68,7 +68,7 @@ class ResolvedTagsTest {
         .setSpec(seen.getSpec());
   }
 
-  /** Returns the id that the tag means afterwards. */
+  /** Returns the resolved image id afterwards. */
   private String send(UpdateServiceRequest.Builder request) {
     control.call(stub -> stub.updateService(request.build()));
     return read().getResolvedImage().getId();

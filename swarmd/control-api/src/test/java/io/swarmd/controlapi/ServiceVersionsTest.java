@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Versions of services in a store, and the way back to each of them (docs/reference/control/api.md, 7.6). */
+/** Stored versions of services, and rollbacks to each (docs/reference/control/api.md, 7.6). */
 class ServiceVersionsTest {
 
   private final ControlFixture control = new ControlFixture();

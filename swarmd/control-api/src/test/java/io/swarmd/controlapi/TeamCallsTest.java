@@ -484,7 +484,7 @@ class TeamCallsTest {
     assertThat(answers.end).startsWith("PERMISSION_DENIED");
   }
 
-  /** Sends the body in two parts; returns how the call ended, and what of the body went on to the node. */
+  /** Sends the body in two parts; returns the call's result and the part of the body forwarded to the node. */
   private String exec(String user, String body) {
     control.streams.received.clear();
     ByteString bytes = ByteString.copyFromUtf8(body);

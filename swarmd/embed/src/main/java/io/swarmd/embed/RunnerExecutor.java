@@ -61,7 +61,7 @@ final class RunnerExecutor implements TaskExecutor {
     return controller;
   }
 
-  /** Ends all running tasks, as when a machine is switched off, and waits for that. */
+  /** Stops all running tasks, as on a power-off, and waits for them. */
   @Override
   public void close() {
     CompletableFuture.allOf(List.copyOf(controllers).stream().map(RunnerController::shutdown)
@@ -79,7 +79,7 @@ final class RunnerExecutor implements TaskExecutor {
     private Optional<Work> preparation = Optional.empty();
     private Optional<Work> run = Optional.empty();
 
-    /** @param gone called when nothing of the task is left */
+    /** @param gone called once the task is fully removed */
     RunnerController(TaskRunner runner, GivenTask task, Consumer<RunnerController> gone) {
       this.runner = runner;
       this.task = task;

@@ -25,16 +25,16 @@ public interface RunningTask {
   /**
    * The content of a secret that the service uses.
    *
-   * @param name the secret's own
-   * @throws IllegalArgumentException when the service does not use it
+   * @param name the secret's name
+   * @throws IllegalArgumentException if the service does not use it
    */
   byte[] secret(String name);
 
   /**
    * The content of a config that the service uses.
    *
-   * @param name the config's own
-   * @throws IllegalArgumentException when the service does not use it
+   * @param name the config's name
+   * @throws IllegalArgumentException if the service does not use it
    */
   byte[] config(String name);
 

@@ -102,7 +102,7 @@ public final class Swarm implements AutoCloseable {
         new IllegalArgumentException("there is no node " + name + ", but " + nodes.stream().map(SwarmNode::name).toList()));
   }
 
-  /** Ends tasks, nodes and clients. A swarm with a directory keeps its state there. May be called again. */
+  /** Stops tasks, nodes and clients. A swarm with a directory keeps its state there. Idempotent. */
   @Override
   public synchronized void close() {
     if (closed) {
@@ -111,7 +111,7 @@ public final class Swarm implements AutoCloseable {
     closed = true;
     docker.ifPresent(DockerAccess::close);
     List<RuntimeException> failures = new ArrayList<>();
-    // All at once: one after the other, the last managers would wait for those already gone.
+    // In parallel: otherwise the last managers would wait for those already stopped.
     try (ExecutorService each = Executors.newVirtualThreadPerTaskExecutor()) {
       nodes.forEach(node -> each.execute(() -> {
         try {

@@ -19,7 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Configures and starts a swarm. For one thread; may start several swarms. */
+/** Configures and starts a swarm. Not thread-safe; may start several swarms. */
 public final class SwarmBuilder {
 
   /** More than any service reserves: the scheduler's own tests cover nodes that are full. */
@@ -77,10 +77,10 @@ public final class SwarmBuilder {
   }
 
   /**
-   * Starts the swarm, and waits until all its nodes are ready.
+   * Starts the swarm and waits until all its nodes are ready.
    *
-   * @throws IllegalArgumentException when the directory cannot be used
-   * @throws IllegalStateException in one line, when a node does not start; nothing of the swarm is left then
+   * @throws IllegalArgumentException if the directory cannot be used
+   * @throws IllegalStateException with a one-line message if a node fails to start; the swarm is then cleaned up
    */
   public Swarm start() {
     List<NodePlan> plans = Stream.concat(

@@ -56,7 +56,7 @@ public final class SwarmNode {
     }
   }
 
-  /** Stops the node as an operator does: ends its tasks and informs the managers. Does nothing when it is not running. */
+  /** Stops the node gracefully: stops its tasks and notifies the managers. Does nothing if it is not running. */
   public synchronized void stop() {
     Optional<StartedNode> stopped = running;
     running = Optional.empty();
@@ -64,8 +64,8 @@ public final class SwarmNode {
   }
 
   /**
-   * Ends the node like a power failure, without informing anybody. The managers notice after three missed heartbeats, and start
-   * its tasks on other nodes. Does nothing when it is not running.
+   * Kills the node without notice, like a power failure. The managers detect it after three missed heartbeats and start its tasks
+   * on other nodes. Does nothing if it is not running.
    */
   public synchronized void kill() {
     Optional<StartedNode> killed = running;

@@ -81,7 +81,7 @@ final class TaskOutput implements TaskLogs {
         }
         sink.ended();
       } catch (InterruptedException | ExecutionException cancelled) {
-        // The reader has gone.
+        // The reader has disconnected.
       }
     }
 

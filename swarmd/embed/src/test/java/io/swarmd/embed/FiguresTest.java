@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Prints the figures for testing/bench/README.md; run it on an idle machine, in a fresh JVM. */
+/** Prints the results for testing/bench/README.md; run it on an idle machine, in a fresh JVM. */
 @Tag("soak")
 class FiguresTest {
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A program that has closed its swarms has no resources of them left. */
+/** Closed swarms leak no resources. */
 @Isolated("looks at the threads and files of the whole process")
 @Tag("longer")
 class LeftoversTest {
@@ -38,7 +38,7 @@ class LeftoversTest {
     Set<String> present = new TreeSet<>();
     Thread.getAllStackTraces().keySet().forEach(thread -> present.add("thread " + thread.getName()));
     try (Stream<Path> files = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
-      // Other test processes use the folder too, and their pid may begin with this one.
+      // Other test processes use the directory too, and their pid may begin with this one.
       String own = "swarm-" + ProcessHandle.current().pid() + "-";
       files.filter(file -> file.getFileName().toString().startsWith(own)).map(Path::toString).forEach(present::add);
     }

@@ -27,7 +27,7 @@ public final class SwarmExtension implements BeforeAllCallback, ParameterResolve
   private static final Map<Class<?>, Function<Swarm, Object>> PARAMETERS =
       Map.of(Swarm.class, swarm -> swarm, DockerClient.class, Swarm::docker, Channel.class, Swarm::control);
 
-  /** The class whose tests share a swarm. In a record of its own, as JUnit closes what it keeps if that can be closed. */
+  /** The class whose tests share a swarm. Wrapped in a record, because JUnit closes stored values that are closeable. */
   private record Shared(ExtensionContext context) {}
 
   private final Optional<SwarmBuilder> builder;
@@ -41,12 +41,12 @@ public final class SwarmExtension implements BeforeAllCallback, ParameterResolve
     this.builder = builder;
   }
 
-  /** Gives tests swarms that the builder starts. */
+  /** Provides tests with swarms started by the builder. */
   public static SwarmExtension of(SwarmBuilder builder) {
     return new SwarmExtension(Optional.of(builder));
   }
 
-  /** Called only where the field is static; for nested classes again, which find what their outer class has. */
+  /** Called only if the field is static; called again for nested classes, which inherit the outer class's value. */
   @Override
   public void beforeAll(ExtensionContext context) {
     own(context).getOrComputeIfAbsent(Shared.class, type -> new Shared(context));

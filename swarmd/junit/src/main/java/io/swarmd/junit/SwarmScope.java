@@ -14,8 +14,8 @@ import org.junit.platform.commons.support.AnnotationSupport;
 /**
  * The tests that share a swarm.
  *
- * @param context of their class, or of the only one
- * @param builder starts it for the first of them
+ * @param context of their class, or of a single test
+ * @param builder starts the swarm on first use
  */
 record SwarmScope(ExtensionContext context, SwarmBuilder builder) {
 
@@ -31,7 +31,7 @@ record SwarmScope(ExtensionContext context, SwarmBuilder builder) {
     }
   }
 
-  /** What the nearest {@link WithSwarm} asks for: of the method, its class, or a class around that. */
+  /** The scope of the nearest {@link WithSwarm}: on the method, its class, or an enclosing class. */
   static Optional<SwarmScope> annotated(ExtensionContext test) {
     for (Optional<ExtensionContext> at = Optional.of(test); at.isPresent(); at = at.get().getParent()) {
       ExtensionContext context = at.get();
@@ -70,9 +70,9 @@ record SwarmScope(ExtensionContext context, SwarmBuilder builder) {
     }
   }
 
-  /** The swarm, started if this is the first test that asks. */
+  /** Returns the swarm, starting it on first use. */
   Swarm swarm() {
-    // By the context's name, as contexts also find what those around them have.
+    // Keyed by context, because stores inherit the values of enclosing contexts.
     return context.getStore(NAMESPACE)
         .getOrComputeIfAbsent(context.getUniqueId(), name -> new Started(builder.start()), Started.class).swarm();
   }

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Gives tests a swarm in memory, as a parameter of their methods: a {@link Swarm}, its {@code DockerClient}, or the {@code
- * io.grpc.Channel} to its managers. It is started for the first test that asks for it, and closed after the last.
+ * Injects an in-memory swarm into test method parameters: a {@link Swarm}, its {@code DockerClient}, or the {@code
+ * io.grpc.Channel} to its managers. It is started for the first test that requests it, and closed after the last.
  *
- * <p>On a class all its tests share one swarm, those of nested classes too, unless {@link #lifecycle} says otherwise. On a method
- * the test has one of its own.
+ * <p>On a class, all tests share one swarm, including nested classes, unless {@link #lifecycle} says otherwise. On a method, the
+ * test gets its own.
  */
 @Documented
 @Inherited
@@ -25,15 +25,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SwarmExtension.class)
 public @interface WithSwarm {
 
-  /** How many managers it has. */
+  /** The number of managers. */
   int managers() default 1;
 
-  /** How many workers it has beside them. */
+  /** The number of additional worker nodes. */
   int workers() default 0;
 
   /**
-   * Runs the tasks: a class with a constructor without parameters. Left out, tasks count as running until they are to stop.
-   * {@link SwarmExtension#of} takes a runner that is no class of its own.
+   * The task runner: a class with a no-argument constructor. By default, tasks count as running until they are stopped. Use
+   * {@link SwarmExtension#of} to pass a runner instance.
    */
   Class<? extends TaskRunner> runner() default TaskRunner.class;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The tests here run at the same time, as junit-platform.properties asks for. */
+/** These tests run concurrently, as configured in junit-platform.properties. */
 @Tag("longer")
 class WithSwarmTest {
 

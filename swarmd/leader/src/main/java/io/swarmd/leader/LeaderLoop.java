@@ -59,14 +59,14 @@ import org.slf4j.LoggerFactory;
 /**
  * A control loop that runs on the leader.
  *
- * @param name the same as that of the control loop, which metrics show
- * @param environment where it gets its thread
+ * @param name the control loop's name, as shown in metrics
+ * @param environment provides its thread
  * @param control creates it for each term
- * @param since the release that all managers need before it runs; for loops that write new fields, or act on labels, unasked
+ * @param since the release that all managers need before it runs; for loops that automatically write new fields or act on labels
  */
 public record LeaderLoop(String name, Environment environment, Supplier<? extends ControlLoop> control, Release since) {
 
-  /** A loop that runs beside managers of any release. */
+  /** A loop that is compatible with managers of any release. */
   public LeaderLoop(String name, Environment environment, Supplier<? extends ControlLoop> control) {
     this(name, environment, control, Release.FIRST);
   }
@@ -157,7 +157,7 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
       this.runners = runners;
     }
 
-    /** Returns what stops it. */
+    /** Returns the stop action. */
     synchronized Runnable start(Store store, EventLoop loop) {
       Subscription managers = store.watch(loop, this);
       UpgradeGate.refusal(managers.start(), need).ifPresent(log::info);

@@ -25,8 +25,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Creates the service of the doors with the first route, keeps its ports as the settings say, and removes it after the last
- * route. The rest of its spec is the admins' to change. It has one key.
+ * Creates the proxy service with the first route, syncs its ports with the settings, and removes it after the last route. Admins
+ * may change the rest of its spec. Uses a single key.
  */
 public final class DoorService extends Reconciler<String> {
 
@@ -85,7 +85,7 @@ public final class DoorService extends Reconciler<String> {
     return door.getSpec().getEndpoint().getPortsList().containsAll(Door.endpoint(settings).getPortsList());
   }
 
-  /** The nodes that an admin has chosen also count for the next service. */
+  /** An admin's choice of nodes carries over to the next proxy service. */
   private static List<Unit.Write> removal(Service door, DoorSettings settings, StoreView view) {
     List<Unit.Write> writes = new ArrayList<>();
     writes.add(new Unit.Delete<>(Table.SERVICE, door.getId(), Table.SERVICE.version(door)));

@@ -37,7 +37,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Says for each route whether it works. A problem is followed by what to do (docs/reference/routes.md, 6). Pure. */
+/** Reports the health of each route. Each problem includes its fix (docs/reference/routes.md, 6). Pure. */
 public final class RouteHealth {
 
   /** Nobody renews a user's own certificate. */

@@ -60,7 +60,7 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
   private final UnaryOperator<RouteStatus> reports;
   private final StoredPolicy policy = new StoredPolicy();
 
-  /** @param reports adds what doors have reported of a route */
+  /** @param reports adds what proxies have reported of a route */
   public RoutesService(ManagerContext manager, UnaryOperator<RouteStatus> reports) {
     this.environment = manager.environment();
     this.calls = manager.newCalls();
@@ -83,7 +83,7 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
         .setLocalCa(DoorSecrets.keys(all.get(Table.SECRET, DoorSecrets.KEYS)).getLocalCa());
     new RouteHealth(all, environment.now()).routes().stream()
         .filter(route -> visible.get(Table.SERVICE, route.getServiceId()).isPresent())
-        // One that is not served may have the name of somebody else's.
+        // An unserved route may have the same name as another owner's route.
         .forEach(route -> response.addRoutes(ReasonCode.ROUTE_NOT_SERVED.isIn(route.getProblem()) ? route
             : reports.apply(route)));
     if (rights.admin()) {

@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 
-/** Stores the answer to one call. Not thread-safe. */
+/** Stores the response to one call. Not thread-safe. */
 final class Answer<A> implements StreamObserver<A> {
 
   private Optional<A> value = Optional.empty();
@@ -22,7 +22,7 @@ final class Answer<A> implements StreamObserver<A> {
 
   @Override
   public void onCompleted() {
-    // The answer was stored in onNext.
+    // The response was stored in onNext.
   }
 
   boolean isThere() {

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * A swarm in simulated time. Time passes only during calls of {@link #pass} and of methods that wait for an answer, such as
- * {@link #ask}. Not thread-safe. It needs no closing.
+ * A swarm in simulated time. Time advances only in {@link #pass} and in methods that wait for a response, such as {@link #ask}.
+ * Not thread-safe. Need not be closed.
  */
 public final class SimulatedSwarm {
 
@@ -62,7 +62,7 @@ public final class SimulatedSwarm {
   /**
    * Creates a service.
    *
-   * @throws io.grpc.StatusRuntimeException if the managers refuse it
+   * @throws io.grpc.StatusRuntimeException if the managers reject it
    */
   public void createService(ServiceSpec spec) {
     CreateServiceRequest request = CreateServiceRequest.newBuilder().setSpec(spec).build();
@@ -70,10 +70,10 @@ public final class SimulatedSwarm {
   }
 
   /**
-   * Calls the control API and advances the time until the answer arrives.
+   * Calls the control API and advances the time until the response arrives.
    *
-   * @param call such as {@code (control, answer) -> control.updateNode(request, answer)}
-   * @throws io.grpc.StatusRuntimeException if the managers refuse the call, or none of them is the leader
+   * @param call such as {@code (control, response) -> control.updateNode(request, response)}
+   * @throws io.grpc.StatusRuntimeException if the managers reject the call or have no leader
    */
   public <A> A ask(BiConsumer<ControlGrpc.AsyncService, StreamObserver<A>> call) {
     Duration limit = now().plus(PATIENCE);
@@ -151,8 +151,7 @@ public final class SimulatedSwarm {
   }
 
   /**
-   * How long, in total, fewer tasks of the service ran than it asks for. The time of the first start does not count, unless the
-   * tasks never all ran.
+   * The total time that the service ran fewer tasks than desired. The initial start is excluded, unless the tasks never all ran.
    */
   public Duration shortage(String service) {
     return history.service(service).shortage(now());

@@ -3,11 +3,11 @@ package io.swarmd.simulation;
 import java.time.Duration;
 
 /**
- * The number of tasks that a service had from a certain time on.
+ * The task count of a service from a given time on.
  *
  * @param from time since the swarm was ready
- * @param running tasks that run, whether the managers know it or not
- * @param wanted tasks that the service asks for; 0 for jobs
+ * @param running running tasks, whether the managers know it or not
+ * @param wanted desired tasks; 0 for jobs
  */
 public record TaskCount(Duration from, long running, long wanted) {
 

@@ -383,7 +383,7 @@ class CarefulUpdateTest {
             task -> task.getSpec().getContainer().getImage().substring(IMAGE.length()), Collectors.counting()));
   }
 
-  /** Of the tasks that should run, by slot. */
+  /** The ids of the tasks that should run, by slot. */
   private List<String> ids() {
     return view().all(Table.TASK).stream().filter(TaskStates::wanted)
         .sorted((one, other) -> Long.compare(one.getSlot(), other.getSlot())).map(Task::getId).toList();

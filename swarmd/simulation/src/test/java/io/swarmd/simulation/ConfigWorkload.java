@@ -26,7 +26,7 @@ final class ConfigWorkload {
     this.answers = answers;
   }
 
-  /** Adds references to some configs, by their present ids. */
+  /** Adds references to some configs, by their current ids. */
   ServiceSpec use(ServiceSpec spec, StoreView view) {
     ServiceSpec.Builder changed = spec.toBuilder();
     ContainerSpec.Builder container = changed.getTaskBuilder().getContainerBuilder().clearConfigs();

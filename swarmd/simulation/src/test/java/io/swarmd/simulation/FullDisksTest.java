@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Old images go from nodes whose disks are nearly full (docs/reference/dispatch/images.md, 13.6). */
+/** Old images are pruned from nodes whose disks are nearly full (docs/reference/dispatch/images.md, 13.6). */
 class FullDisksTest {
 
   private static final Duration ROUND = Duration.ofMinutes(2);

@@ -59,7 +59,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the webhook gets, and jobs that take too long. */
+/** Webhook alerts and job timeouts. */
 @Tag("longer")
 class ProblemsTest {
 

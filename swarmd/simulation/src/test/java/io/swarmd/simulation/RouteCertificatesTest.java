@@ -164,7 +164,7 @@ class RouteCertificatesTest {
     assertThat(cluster.acme().orders()).hasSize(1);
   }
 
-  /** Simulated managers run no tasks, so the door may run anywhere. */
+  /** Simulated managers run no tasks, so the proxy may run anywhere. */
   private void deploy() {
     ServiceSpec.Builder spec = ServiceSpec.newBuilder();
     spec.getAnnotationsBuilder().setName("shop").putLabels(Route.LABEL, HOST);

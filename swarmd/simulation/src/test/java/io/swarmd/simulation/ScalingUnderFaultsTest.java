@@ -39,7 +39,7 @@ class ScalingUnderFaultsTest {
   private final Map<String, Long> cpuNanos = new HashMap<>();
   private SimulatedEnvironment environment;
   private CheckedCluster cluster;
-  /** In processors. */
+  /** In CPUs. */
   private double load;
 
   private void start(long seed, Map<String, String> labels) {
@@ -95,7 +95,7 @@ class ScalingUnderFaultsTest {
     assertThat(answers.good()).isOne();
   }
 
-  /** {@code -Dsimulation.seeds=200} takes more. */
+  /** {@code -Dsimulation.seeds=200} runs more. */
   static long[] seeds() {
     return Seeds.first(2);
   }

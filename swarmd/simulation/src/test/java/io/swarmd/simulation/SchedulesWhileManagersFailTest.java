@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Jobs run by their schedules while leaders are lost, clocks are set and nodes fall silent. {@link io.swarmd.simulation.check}
- * finds times that run twice; here they must go on running afterwards. {@code -Dsimulation.seed=7} runs a single seed.
+ * Scheduled jobs run while leaders fail, clocks change and nodes stop responding. {@link io.swarmd.simulation.check} detects
+ * duplicate runs; this test checks that jobs keep running afterwards. {@code -Dsimulation.seed=7} runs a single seed.
  */
 @Tag("longer")
 class SchedulesWhileManagersFailTest {

@@ -40,7 +40,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Slots that keep their data. All the time the cluster's checks hold that no slot has two writers or loses a write. */
+/** Slots that keep their data. The cluster continuously checks that no slot has two writers or loses a write. */
 @Tag("longer")
 class StickySlotsTest {
 

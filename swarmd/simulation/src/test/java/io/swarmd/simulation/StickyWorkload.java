@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
 
-/** Makes services sticky, and lets slots forget their nodes. */
+/** Makes services sticky, and unpins slots. */
 final class StickyWorkload {
 
   private static final List<String> VALUES = List.of("move", "move", "true", "false");
@@ -28,7 +28,7 @@ final class StickyWorkload {
     this.answers = answers;
   }
 
-  /** Gives one in so many specs another label, and takes from all sticky ones what would be refused. */
+  /** Changes the label on a fraction of specs, and removes settings from sticky ones that would be rejected. */
   ServiceSpec use(ServiceSpec given, int oneIn) {
     ServiceSpec.Builder spec = given.toBuilder();
     if (spec.hasReplicated() && random.nextInt(oneIn) == 0) {
@@ -46,7 +46,7 @@ final class StickyWorkload {
     return spec.build();
   }
 
-  /** Forgets a few slots, also such that run. */
+  /** Unpins a few slots, including running ones. */
   void forgetSome(StoreView view, ControlService control) {
     forget(view, control, home -> random.nextInt(4) == 0);
   }

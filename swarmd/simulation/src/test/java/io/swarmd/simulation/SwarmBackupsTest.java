@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Managers back the swarm up by themselves. */
+/** Managers back up the swarm automatically. */
 class SwarmBackupsTest {
 
   private static final List<String> PLACES = List.of("manager-1", "manager-2", "manager-3", "offsite");

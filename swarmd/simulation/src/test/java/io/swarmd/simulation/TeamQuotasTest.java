@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Quotas and nodes of teams with the real loops. All the time the cluster's checks hold that no assignment breaks them. */
+/** Team quotas and node restrictions with the real loops. The cluster continuously checks that no assignment violates them. */
 @Tag("longer")
 class TeamQuotasTest {
 
@@ -328,7 +328,7 @@ class TeamQuotasTest {
     return view().all(Table.TASK).stream().filter(task -> task.getServiceId().equals(id)).toList();
   }
 
-  /** The node of each task that runs and is to run. */
+  /** The node of each task whose actual and desired state is running. */
   private List<String> running(String name) {
     return tasks(name).stream().filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING)
         .map(Task::getNodeId).toList();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Four tasks use half a processor each, and real agents report it. */
+/** Four tasks use half a CPU each, and real agents report it. */
 class UsageAcrossLeadersTest {
 
   private static final int TASKS = 4;

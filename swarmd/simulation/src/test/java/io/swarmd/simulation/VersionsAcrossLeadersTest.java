@@ -127,7 +127,7 @@ class VersionsAcrossLeadersTest {
       }
     }
     settle();
-    // A leader that comes between takes an update whose tasks were all replaced for done.
+    // A new leader considers an update complete if all its tasks were replaced.
     if (!service().getSpec().getTask().getContainer().getImage().equals(expected.getLast())) {
       takenBack.add(expected.getLast());
       expected.add(before);

@@ -53,7 +53,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The leader's loop for backups, with nodes that take each step once and check that no task runs where none may. */
+/** The leader's backup loop, with nodes that run each step once and check that no task runs when it must be stopped. */
 @Tag("longer")
 class VolumeBackupsTest {
 
@@ -195,7 +195,7 @@ class VolumeBackupsTest {
     ServiceSpec.Builder spec = ServiceSpec.newBuilder();
     spec.getAnnotationsBuilder().setName("db");
     spec.getReplicatedBuilder().setReplicas(1);
-    // The task has to come back whatever its policy says.
+    // The task must restart regardless of its restart policy.
     spec.getTaskBuilder().getRestartBuilder().setCondition(RestartPolicy.RestartCondition.NONE);
     spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/db:1").addMountsBuilder().setType(Mount.Type.VOLUME)
         .setSource("data").setTarget("/data").getVolumeOptionsBuilder().putLabels(BackupLabels.SCHEDULE, "@every 10m");

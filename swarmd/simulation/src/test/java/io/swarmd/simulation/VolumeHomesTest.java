@@ -47,7 +47,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Volumes with homes. All the time the cluster's checks hold that no task misses a write, or runs beside the one it replaces. */
+/** Volumes with homes. The cluster continuously checks that no task misses a write or overlaps with the one it replaces. */
 @Tag("longer")
 class VolumeHomesTest {
 
@@ -212,7 +212,7 @@ class VolumeHomesTest {
       pass(WHILE);
       cluster.workers().forEach(worker -> setAvailability(worker.nodeId(), Availability.ACTIVE));
       deploy(shop());
-      // A move that was broken off may have left the volumes on two nodes. Another one brings them together.
+      // An aborted move may have left the volumes on two nodes. Another move reunites them.
       List<String> apart = Stream.of("data", "dumps", "media", "static").map(this::home).distinct().toList();
       for (String node : apart.subList(1, apart.size())) {
         setAvailability(node, Availability.DRAIN);

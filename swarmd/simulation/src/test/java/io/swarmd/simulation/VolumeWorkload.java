@@ -40,7 +40,7 @@ final class VolumeWorkload {
     this.answers = answers;
   }
 
-  /** What mounts of services may name. */
+  /** The valid sources for service mounts. */
   static List<String> sources() {
     return Stream.concat(KINDS.stream().map(Kind::name), Stream.of("group:" + GROUP)).toList();
   }
@@ -75,13 +75,13 @@ final class VolumeWorkload {
     control.removeVolume(RemoveVolumeRequest.newBuilder().setVolumeId(volume.getId()).build(), answers.then(response -> { }));
   }
 
-  /** Has all volumes take tasks again. */
+  /** Makes all volumes active again. */
   void settle(StoreView view, ControlService control) {
     view.all(Table.VOLUME).stream().filter(volume -> volume.getSpec().getAvailability() != VolumeAvailability.ACTIVE)
         .forEach(volume -> set(volume, VolumeAvailability.ACTIVE, control));
   }
 
-  /** Those in use are refused. */
+  /** Removal is rejected for volumes in use. */
   void removeAll(StoreView view, ControlService control) {
     view.all(Table.VOLUME).forEach(volume -> remove(volume, control));
   }

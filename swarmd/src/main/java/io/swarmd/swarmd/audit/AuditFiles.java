@@ -25,16 +25,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The files of the audit log, one for each day in UTC (docs/reference/teams/audit.md, 8.4). For one thread, except {@link
- * #since}.
- */
+/** The audit log files, one per UTC day (docs/reference/teams/audit.md, 8.4). Not thread-safe, except {@link #since}. */
 final class AuditFiles {
 
   static final int KEPT_DAYS = 400;
   static final long KEPT_BYTES = 1L << 30;
 
-  /** So that a flood of changes, which any member can make, does not push out all earlier days before anybody notices. */
+  /** Keeps a flood of changes, which any member can cause, from evicting all earlier days unnoticed. */
   static final long DAY_BYTES = KEPT_BYTES / 8;
   /** Longer than any line. */
   private static final int TAIL_BYTES = 2 << 20;
@@ -43,13 +40,13 @@ final class AuditFiles {
   private final Path directory;
   private final long keptBytes;
   private final long dayBytes;
-  /** How the files ended that an earlier process wrote; empty once a file has got a new line. */
+  /** The tails of files written by an earlier process; empty once a file has been appended to. */
   private final Map<Path, Optional<End>> ends = new HashMap<>();
   private final Set<Path> unsynced = new HashSet<>();
   private Path lastWritten;
   private long bytes;
 
-  /** The last transaction in a file, with the number of its lines that were not met again yet, and the latest time. */
+  /** The last transaction in a file, the number of its lines not yet replayed, and the latest timestamp. */
   private record End(long version, Instant at, long lines, Instant latest) {}
 
   AuditFiles(Path directory, long keptBytes, long dayBytes) {
@@ -63,8 +60,8 @@ final class AuditFiles {
   }
 
   /**
-   * Whether an earlier process wrote this line, as a manager that starts applies the end of its log again. Ask once for each
-   * line, in order. The time counts too, because versions begin again in a restored or another swarm.
+   * Whether an earlier process wrote this line, since a starting manager replays the tail of its log. Call once per line, in
+   * order. The time is compared too, because versions restart in a restored or different swarm.
    */
   boolean has(Line line) throws IOException {
     Path file = fileOf(line.at());
@@ -86,7 +83,7 @@ final class AuditFiles {
     return false;
   }
 
-  /** Also cuts off a line that a crash left unfinished. */
+  /** Also truncates a partial line left by a crash. */
   private static Optional<End> endOf(Path file) throws IOException {
     if (!Files.exists(file)) {
       return Optional.empty();
@@ -141,7 +138,7 @@ final class AuditFiles {
     unsynced.add(file);
   }
 
-  /** Removes the oldest days, but never the one that is written. */
+  /** Removes the oldest days, but never the current one. */
   private void makeRoom(Path current, Instant at, long needed) throws IOException {
     Path oldestKept = directory.resolve(LocalDate.ofInstant(at, ZoneOffset.UTC).minusDays(KEPT_DAYS) + SUFFIX);
     List<Path> files = since(Instant.EPOCH);
@@ -179,7 +176,7 @@ final class AuditFiles {
     }
   }
 
-  /** An empty file, which a full disk usually still takes. It is there while lost lines have no line that says so. */
+  /** An empty file, which can usually be created on a full disk. It exists while lost lines have no gap entry. */
   Path incompleteMark() {
     return directory.resolve("incomplete");
   }

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This manager's audit log. The log's thread queues the transactions that have lines, and a loop of its own writes them. Without
- * a policy that loop is never woken.
+ * This manager's audit log. The replicated log's thread queues audited transactions, and a dedicated loop writes them. Without a
+ * policy that loop is never woken.
  */
 public final class AuditLog implements CommitListener, AutoCloseable {
 
@@ -32,7 +32,7 @@ public final class AuditLog implements CommitListener, AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
-  /** Lines are written together, so that a run of changes does not wake the loop and open the file for each. */
+  /** Lines are batched, so that a burst of changes does not wake the loop and open the file for each. */
   private static final Duration GATHER = Duration.ofMillis(20);
   private static final String NOT_WRITTEN = "its files could not be written";
 
@@ -53,13 +53,13 @@ public final class AuditLog implements CommitListener, AutoCloseable {
   private boolean unsynced;
   private CompletableFuture<Void> syncing = CompletableFuture.completedFuture(null);
 
-  /** Of the log's thread: the committed state, null before the first. */
+  /** Log thread only: the committed state, initially null. */
   private StoreView applied;
 
-  /** Of the loop: what could not be written since the last line that was. */
+  /** Loop only: the entries lost since the last successful write. */
   private Optional<Gap> lost = Optional.empty();
 
-  /** @param directory is made when there is something to write */
+  /** @param directory created on the first write */
   public AuditLog(Environment environment, Metrics metrics, Path directory, Optional<SyslogAddress> syslog) {
     this(environment, metrics, new AuditFiles(directory, AuditFiles.KEPT_BYTES, AuditFiles.DAY_BYTES),
         syslog.map(address -> new Syslog(environment, metrics, address, directory.resolveSibling("audit-syslog-behind"))));
@@ -144,7 +144,7 @@ public final class AuditLog implements CommitListener, AutoCloseable {
       case Committed(ChangeSet transaction) -> {
         try {
           yield Entries.of(transaction);
-        } catch (RuntimeException fault) { // must not take the lines of other transactions with it
+        } catch (RuntimeException fault) { // must not lose the lines of other transactions
           log.error("version {} cannot be described for the audit log", transaction.version(), fault);
           yield linesOf(new Gap(transaction.version(), transaction.version(), "a change could not be described"));
         }
@@ -203,8 +203,8 @@ public final class AuditLog implements CommitListener, AutoCloseable {
   }
 
   /**
-   * Waits until the lines of all applied transactions are on disk. The state is stored only after that, so a manager that is
-   * killed applies again what its files lack. A disk that hangs is waited for once, for 2 s.
+   * Waits until the lines of all applied transactions are on disk. The state is stored only after that, so a killed manager
+   * replays what its files lack. Waits for a hung disk only once, for 2 s.
    */
   public void sync() {
     CompletableFuture<Void> synced = new CompletableFuture<>();

@@ -35,7 +35,7 @@ import java.util.concurrent.TimeUnit;
 /** Sends lines of this manager's audit files, as fast as the client reads them (docs/reference/teams/audit.md, 8.6). */
 public final class AuditService extends AuditGrpc.AuditImplBase {
 
-  /** For admins, and as many for members, who so cannot keep admins out. */
+  /** Applies separately to admins and members, so members cannot lock admins out. */
   private static final int MOST_READERS = 4;
   private static final int PART_CHARACTERS = 64 << 10;
   private static final int BARRIER_SECONDS = 2;
@@ -77,7 +77,7 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
     }
   }
 
-  /** Gaps fit every request, as they may hide what it asks for. */
+  /** Gaps match every request, as they may hide matching entries. */
   static boolean fits(Line line, ReadAuditRequest request, Rights rights) {
     if (request.hasSince() && line.at().isBefore(WireTime.instant(request.getSince()))) {
       return false;
@@ -92,13 +92,13 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
         : line.get("stack").equalsIgnoreCase(stack);
   }
 
-  /** The reason of a refusal may name what belongs to others. */
+  /** A rejection's reason may name other users' objects. */
   private static boolean isOwn(Line line, Rights rights) {
     return KINDS_OF_TEAMS.contains(line.get("kind")) && !line.get("action").equals(Line.REFUSED)
         && rights.owns(Annotations.newBuilder().setName(line.get("name")).putLabels(Stack.LABEL, line.get("stack")).build());
   }
 
-  /** One call. Made while the call starts, and run on a thread that may block. */
+  /** One call. Created when the call starts, and run on a thread that may block. */
   private final class Reading {
 
     private final ReadAuditRequest request;
@@ -117,7 +117,7 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
     }
 
     void run() {
-      // A manager without a leader answers too, with what it has.
+      // Without a leader, the manager responds with its local entries.
       store.readBarrier().thenCompose(reached -> audit.written()).orTimeout(BARRIER_SECONDS, TimeUnit.SECONDS)
           .exceptionally(behind -> null).join();
       try {
@@ -151,7 +151,7 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
           }
         }
       } catch (NoSuchFileException removedMeanwhile) {
-        // It was the oldest.
+        // It was just pruned.
       }
     }
 

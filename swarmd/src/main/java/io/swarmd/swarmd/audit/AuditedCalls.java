@@ -43,7 +43,7 @@ import java.util.stream.Stream;
  */
 public final class AuditedCalls implements ServerInterceptor {
 
-  /** Calls of Docker's API that only look at a container, or go on with a command that was reported. */
+  /** Docker API calls that only inspect a container, or continue an exec that was already audited. */
   private static final Pattern NO_ACT =
       Pattern.compile("(/v[0-9.]+)?/(containers/[^/]+/(json|logs|stats|top|changes|resize|wait)|exec/[^/]+/(json|start|resize))");
   /** An entrypoint may take the first word of a one-off command as an argument. */
@@ -63,7 +63,7 @@ public final class AuditedCalls implements ServerInterceptor {
       return next.startCall(call, headers);
     }
     Context named = Context.current().withValue(Author.METHOD, call.getMethodDescriptor().getBareMethodName());
-    // Other managers have reported what they pass on. They never pass on connections.
+    // Other managers have already audited the calls they forward. They never forward connections.
     if (!Caller.current().isLocal() && !TaskConnectionsGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
       return Contexts.interceptCall(named, call, headers, next);
     }
@@ -89,7 +89,7 @@ public final class AuditedCalls implements ServerInterceptor {
     } else if (part.hasOpen() && open.hasPort()) {
       report(Action.PORT_FORWARD, "port " + Integer.toUnsignedString(open.getPort()), open, call);
     } else if (part.hasCall() && open.hasEngine()) {
-      // The purpose is the client's word, so the call decides.
+      // The purpose is supplied by the client, so rely on the call instead.
       String path = part.getCall().getTarget().split("\\?", 2)[0];
       if (!part.getCall().getMethod().equals("HEAD") && !NO_ACT.matcher(path).matches()) {
         report(Action.EXEC, (open.getPurpose() + " (" + part.getCall().getMethod() + " "
@@ -98,7 +98,7 @@ public final class AuditedCalls implements ServerInterceptor {
     }
   }
 
-  /** The words of a one-off command are in its task. */
+  /** The arguments of a one-off command are in its task. */
   private String program(OpenConnection open) {
     if (open.getCommand().getWordsCount() > 0) {
       return open.getCommand().getWords(0).strip().split("\\s")[0];
@@ -109,7 +109,7 @@ public final class AuditedCalls implements ServerInterceptor {
         .filter(PROGRAM.asMatchPredicate()).orElse("");
   }
 
-  /** Called with the first answer, so that a read that fails halfway has a line too. */
+  /** Called on the first response, so that a read that fails halfway is audited too. */
   private void reportRead(Object request, String method, Context call) {
     if (method.equals(VolumeBackupsGrpc.getReadDumpMethod().getFullMethodName()) && request instanceof VolumeBackupRequest dump) {
       reporter.report(Author.of(call).toBuilder().setAction(Action.READ).setKind(Table.VOLUME.name()).setName(dump.getVolume())
@@ -183,7 +183,7 @@ public final class AuditedCalls implements ServerInterceptor {
     @Override
     public void close(Status status, Metadata trailers) {
       failed = !status.isOk();
-      // The node makes the calls of a login, and reports their refusal with the user who tried it.
+      // The node makes the login calls itself, and reports a rejection with the user who attempted it.
       boolean ofLogin = LoginGrpc.SERVICE_NAME.equals(getMethodDescriptor().getServiceName())
           && CallingUser.KEY.get(context) == null;
       if (status.getCode() == Status.Code.PERMISSION_DENIED && !ofLogin) {

@@ -15,7 +15,7 @@ import io.swarmd.store.Table;
 import java.util.List;
 import java.util.Optional;
 
-/** The calls for backups change objects that users do not know. Their lines say what the user asked for instead. Pure. */
+/** Backup calls change internal objects. Their entries describe the user's request instead. Pure. */
 final class BackupEntries {
 
   /** The kind of a line. */

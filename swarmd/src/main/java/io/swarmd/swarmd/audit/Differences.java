@@ -39,9 +39,9 @@ final class Differences {
       "AccessPolicy.viewers", "Team", "TeamAllowances", "OidcProvider.issuer", "OidcProvider.client_id", "AccessToken.name");
 
   /**
-   * @param content what is compared
+   * @param content the value to compare
    * @param shown empty if it is hidden
-   * @param unset what is shown of a version without the field
+   * @param unset the text for a version without the field
    */
   private record Value(Object content, Optional<String> shown, String unset) {}
 

@@ -34,20 +34,20 @@ import java.util.Optional;
  */
 final class Entries {
 
-  /** More changed fields of one object are counted. */
+  /** Further changed fields of an object are only counted. */
   static final int MOST_FIELDS = 200;
-  /** This call changes something only to make the users' CA, which is not an act of the caller. */
+  /** This call writes only to create the user CA, which is not the caller's action. */
   private static final String FIRST_LOGIN = LoginGrpc.getIssueUserCertificateMethod().getBareMethodName();
 
   private Entries() {}
 
-  /** Whether the transaction has lines. Cheap, as the log's thread asks for each one. */
+  /** Whether the transaction yields entries. Must be cheap: the log thread calls it for each one. */
   static boolean concern(ChangeSet transaction) {
     return AuditNote.isPart(transaction.changes().getLast())
         || AuditNote.isOn(transaction.after()) && transaction.changes().stream().anyMatch(Entries::isOfInterest);
   }
 
-  /** Of what managers do by themselves: nodes that join, and changes of what users have set, as by a rollback. */
+  /** Selects among the managers' automatic changes: node joins, and changes to user settings, such as a rollback. */
   private static boolean isOfInterest(Change<?> change) {
     if (!(change instanceof Change.Updated<?> updated)) {
       return change instanceof Change.Created<?> && change.table() == Table.NODE;
@@ -79,7 +79,7 @@ final class Entries {
         .map(change -> describe(signed(note, transaction.version()), change, transaction)).toList();
   }
 
-  /** What managers write beside the object that a user changed, such as the history of a service. */
+  /** Whether this is a side effect of the user's change, such as a service's history. */
   private static <T extends Message> boolean isBookkeeping(Change<T> change) {
     return switch (change.object()) {
       case Resource resource -> resource.getKind().startsWith("swarmd.") && !resource.getId().equals(Policy.ID);

@@ -61,12 +61,12 @@ record Line(Instant at, long version, ObjectNode fields) {
     return get("action").equals(GAP);
   }
 
-  /** Without line breaks, and with nothing that a terminal would act on. */
+  /** Contains no line breaks or terminal control characters. */
   String json() {
     return VisibleText.value(fields.toString());
   }
 
-  /** For people, without the time. */
+  /** The human-readable form, without the time. */
   String text() {
     StringJoiner words = new StringJoiner(" ");
     boolean event = get("action").equals(REFUSED) || get("kind").isEmpty();

@@ -66,7 +66,7 @@ final class Syslog implements AutoCloseable {
   private final Environment environment;
   private final Metrics metrics;
   private final SyslogAddress address;
-  /** Exists while the server does not take lines, and has the first version that it lacks. */
+  /** Exists while the server accepts no lines; contains the first unsent version. */
   private final Path behindMark;
   private final EventLoop loop;
   /** Guarded by this. The first one stays here until it is sent. */
@@ -121,7 +121,7 @@ final class Syslog implements AutoCloseable {
 
   private Message message(Line line) {
     String sender = address.sender().matches("[!-~]{1,255}") ? address.sender() : "-";
-    // Local daemons expect what the C library writes, and take the header of RFC 5424 for text.
+    // Local daemons expect the C library's format, and treat an RFC 5424 header as text.
     String header = address.scheme().equals("unix") ? LOCAL_TIME.format(line.at()) + " swarmd: "
         : "1 " + line.at().truncatedTo(ChronoUnit.MICROS) + " " + sender + " swarmd - audit - ";
     int priority = line.isGap() || line.get("action").equals(Line.REFUSED) ? WARNING : INFO;
@@ -163,7 +163,7 @@ final class Syslog implements AutoCloseable {
     failing = true;
   }
 
-  /** Lines that wait are lost when the manager stops. The mark makes its next start send a gap for them. */
+  /** Queued lines are lost when the manager stops. The marker makes the next start send a gap entry for them. */
   private synchronized void mark() {
     marked = !waiting.isEmpty();
     try {
@@ -253,7 +253,7 @@ final class Syslog implements AutoCloseable {
     }
   }
 
-  /** Gives the last lines a second. */
+  /** Waits up to a second for queued lines. */
   @Override
   public void close() {
     CompletableFuture.runAsync(() -> {}, loop).completeOnTimeout(null, 1, TimeUnit.SECONDS).join();

@@ -126,7 +126,7 @@ public final class CheckCommand {
         : options.tunnel.isOff() ? List.of(data) : List.of(data, new Port(options.tunnel.port, false, "encrypted networks"));
   }
 
-  /** Side by side, because a node that does not answer takes seconds. */
+  /** In parallel, because an unresponsive node takes seconds. */
   private static <T> List<Finding> each(List<T> targets, Function<T, List<Finding>> check) {
     try (ExecutorService threads = Executors.newFixedThreadPool(AT_A_TIME)) {
       return targets.stream().map(target -> CompletableFuture.supplyAsync(() -> check.apply(target), threads)).toList().stream()

@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Asks ufw, firewalld and nftables whether they let the traffic between nodes pass. */
+/** Checks whether ufw, firewalld and nftables allow the traffic between nodes. */
 final class Firewalls {
 
   private static final String SUBJECT = "firewall";
@@ -17,7 +17,7 @@ final class Firewalls {
   private static final Pattern UFW_PORTS = Pattern.compile("(?:.* )?([0-9,:]+)(?:/(tcp|udp))?(?: \\(.*\\))?");
   private static final Pattern TABLE = Pattern.compile("table (\\S+ \\S+) \\{");
   private static final Pattern DROPPING = Pattern.compile("type filter hook (input|forward) .*policy drop;");
-  /** Those of iptables, which ufw and Docker use, and those that have their own check or take swarmd's rules. */
+  /** The iptables tables, which ufw and Docker use, and tables that are checked separately or accept swarmd's rules. */
   private static final Pattern KNOWN_TABLE = Pattern.compile("ip6? filter|inet firewalld|ip6? docker-bridges");
 
   private final Function<List<String>, Optional<String>> machine;
@@ -27,7 +27,7 @@ final class Firewalls {
     this.machine = machine;
   }
 
-  /** @param ports those that other nodes must reach here */
+  /** @param ports the local ports that other nodes must reach */
   List<Finding> check(List<Port> ports) {
     List<Finding> found = Stream.of(ufw(ports), firewalld(ports), ownRules(ports)).flatMap(List::stream).toList();
     return found.isEmpty() ? List.of(Finding.ok(SUBJECT, "none found")) : found;
@@ -78,7 +78,7 @@ final class Firewalls {
     }
     List<String> active = Stream.of(zones.get().split("\n\n")).map(String::strip)
         .filter(zone -> zone.matches("(?s)\\S+ \\([^)]*(active|default).*")).toList();
-    // The zones of bridges for tasks accept everything, but other nodes do not come in by them.
+    // The zones of task bridges accept everything, but other nodes' traffic does not use them.
     List<String> outer = active.stream().filter(zone -> !zone.matches("(?s)(docker|swarmd) .*")).toList();
     List<Finding> found = new ArrayList<>(ports.stream().filter(port -> outer.stream().noneMatch(zone -> zoneAllows(zone, port)))
         .map(port -> closed("firewalld", port, "firewall-cmd --permanent --add-rich-rule='rule family=ipv4 source address=SUBNET "

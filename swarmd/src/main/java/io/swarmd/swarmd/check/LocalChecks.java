@@ -90,7 +90,7 @@ final class LocalChecks {
         "boot with cgroup_enable=memory; in a container, make /sys/fs/cgroup writable");
   }
 
-  /** Only for a node that does not run: else swarmd itself has them. */
+  /** Only for a stopped node: otherwise swarmd itself holds the ports. */
   static List<Finding> freePorts(List<Port> ports) {
     List<Finding> taken = ports.stream().filter(port -> !isFree(port))
         .map(port -> port.unusable("ports", "another program uses",
@@ -141,7 +141,7 @@ final class LocalChecks {
         : Finding.warn("disk", text, "on a manager, put --state-dir on a faster disk: each change waits for such a write");
   }
 
-  /** The median time of a small write that waits for the disk. */
+  /** The median duration of a small synced write. */
   private static Duration syncTime(Path directory) throws IOException {
     List<Duration> times = new ArrayList<>();
     try (FileChannel file = FileChannel.open(Files.createTempFile(directory, ".check", ""), StandardOpenOption.WRITE,

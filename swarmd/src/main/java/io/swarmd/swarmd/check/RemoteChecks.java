@@ -38,7 +38,7 @@ final class RemoteChecks {
 
   private RemoteChecks() {}
 
-  /** @param datagramPorts those that every node has */
+  /** @param datagramPorts the UDP ports of every node */
   static List<Finding> manager(HostAndPort manager, List<Port> datagramPorts) {
     InetAddress host;
     try {
@@ -70,7 +70,7 @@ final class RemoteChecks {
             + " is valid from " + from + " to " + until, "set the clocks of both machines");
   }
 
-  /** Reads the server's certificate and then refuses it, so nothing is sent to a server that nobody has verified. */
+  /** Reads the server's certificate and then rejects it, so nothing is sent to an unverified server. */
   private static Optional<X509Certificate> certificate(Socket socket) {
     List<X509Certificate> shown = new ArrayList<>();
     X509TrustManager reader = new X509TrustManager() {
@@ -134,7 +134,7 @@ final class RemoteChecks {
         + ", and make the setting persistent");
   }
 
-  /** A port that nobody listens on yet is no fault, and a firewall that drops packets is silent. */
+  /** A port without a listener is not an error, and a firewall that drops packets cannot be detected. */
   private static boolean isRejected(InetAddress host, Port port) {
     try (DatagramSocket socket = new DatagramSocket()) {
       socket.connect(host, port.number());
@@ -149,7 +149,7 @@ final class RemoteChecks {
     }
   }
 
-  /** Sends pings through the ingress network, which proves the way there and back. */
+  /** Pings through the ingress network, which verifies both directions. */
   static Finding peer(KnownPeer peer, Port dataPath) {
     InetAddress inner = InetAddress.ofLiteral(peer.inner().toString());
     if (!Ping.isAnswered(inner, SMALL)) {

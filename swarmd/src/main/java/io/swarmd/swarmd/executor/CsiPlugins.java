@@ -18,16 +18,16 @@ import java.util.Optional;
 /** Finds the CSI plugins of this machine. */
 public final class CsiPlugins {
 
-  /** Not in the state directory: whoever deletes that would delete what is in the volumes mounted there. */
+  /** Not in the state directory: deleting that would delete the contents of volumes mounted there. */
   private static final Path USUAL_FOLDER = Path.of("/run/swarmd-csi");
   private static final long ROOT = 0;
 
   private CsiPlugins() {}
 
   /**
-   * Only root can mount volumes. Others have the drivers of a folder that they name.
+   * Only root can mount volumes. Other users get drivers only from an explicit directory.
    *
-   * @throws InvalidOption if the folder that was named cannot be used
+   * @throws InvalidOption if the given directory cannot be used
    */
   public static NodeStorage find(Environment environment, Options options, ExecutorChoice choice) {
     if (choice == ExecutorChoice.HOLLOW || options.ownExecutor.isPresent()) {

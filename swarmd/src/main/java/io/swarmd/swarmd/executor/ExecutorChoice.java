@@ -80,7 +80,7 @@ public enum ExecutorChoice {
     }
   }
 
-  /** Choosing the Engine ends the tasks that run as processes, so then only an answer counts. */
+  /** Choosing the Engine stops tasks that run as processes, so in that case it must actually respond. */
   private void requireEngine(Options options) {
     if (this == AUTO && options.namedEngine.isEmpty() && ProcessExecutor.hasTasks(records(options.stateDirectory))) {
       try (Engine engine = new Engine(options.engineAddress())) {
@@ -93,7 +93,7 @@ public enum ExecutorChoice {
 
   /**
    * Corrects the choice once the managers are known: if this machine's Engine is a node of the same swarm, this node runs no
-   * tasks. An explicit choice of processes stays. If the Engine is too slow to say, its last answer counts.
+   * tasks. An explicit choice of processes is kept. If the Engine times out, its last response is used.
    */
   public ExecutorChoice beside(LocalEngine engine, Collection<KnownManager> managers, Path stateDirectory) throws IOException {
     if (this == PROCESS || managers.isEmpty()) {
@@ -159,12 +159,12 @@ public enum ExecutorChoice {
     return stateDirectory.resolve("worker").resolve("processes");
   }
 
-  /** Apart from other processes, as doors go on when an Engine appears. */
+  /** Separate from other processes, because proxies keep running when an Engine appears. */
   static Path doors(Path stateDirectory) {
     return stateDirectory.resolve("worker").resolve("doors");
   }
 
-  /** Ends the tasks that ran as processes before there was an Engine; nothing else would manage them any more. */
+  /** Stops the tasks that ran as processes before there was an Engine; nothing else would manage them. */
   private static void endProcesses(Path stateDirectory) throws IOException {
     if (Files.exists(records(stateDirectory))) {
       ProcessExecutor.open(records(stateDirectory)).sweep(Set.of());
@@ -214,7 +214,7 @@ public enum ExecutorChoice {
 
     private static final int SECONDS = 10;
 
-    /** Asks the Engine; a missing one is in no swarm. Empty if it does not answer in time. */
+    /** Queries the Engine; a missing one is in no swarm. Empty on timeout. */
     static Optional<EngineMembership> at(String address) {
       return CompletableFuture.supplyAsync(() -> {
         try (Engine engine = new Engine(address)) {

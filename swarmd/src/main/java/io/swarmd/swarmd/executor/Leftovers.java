@@ -23,7 +23,7 @@ public final class Leftovers {
   private Leftovers() {}
 
   /**
-   * Returns what it has removed, in words.
+   * Returns descriptions of the removed resources.
    *
    * @param directory open, so that no daemon uses it
    */
@@ -45,7 +45,7 @@ public final class Leftovers {
     return removed;
   }
 
-  /** Removes all that a node which does not run has on this machine, including its state. */
+  /** Removes all resources of a stopped node from this machine, including its state. */
   public static void eraseNode(StateDirectory directory) {
     new PluginMarker(directory.path()).cleanEngine(false);
     remove(directory);

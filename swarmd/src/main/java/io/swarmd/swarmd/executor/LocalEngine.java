@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 /**
  * The Docker Engine of this machine.
  *
- * @param place its address; asked for each time, as an Engine may be installed later
+ * @param place its address; evaluated each time, as an Engine may be installed later
  * @param socket where this node serves the Docker API, if it does
  */
 public record LocalEngine(Supplier<String> place, Optional<DockerSocket> socket) {

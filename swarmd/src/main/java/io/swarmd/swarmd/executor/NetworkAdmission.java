@@ -51,9 +51,9 @@ public record NetworkAdmission(Agent agent, String nodeId) {
   }
 
   /**
-   * Prepares a network namespace for a container beside Podman. The attachment task keeps it until the container is removed.
+   * Prepares a network namespace for a Podman container. The attachment task keeps it until the container is removed.
    *
-   * @param names under which others in the network find the container
+   * @param names the container's DNS names in the network
    * @param addresses the acceptable ones; empty for any
    * @param request creates the container; changed to use the namespace
    * @return whether the cluster has the network

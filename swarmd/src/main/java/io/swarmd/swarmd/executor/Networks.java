@@ -46,7 +46,7 @@ public final class Networks {
   private volatile ClusterNetworks state = ClusterNetworks.NOTHING;
   private volatile Runnable changed = () -> { };
 
-  /** @param identity for giving images to other nodes; without one they go through managers */
+  /** @param identity for sending images directly to other nodes; without one they go through managers */
   public Networks(Environment environment, DataPath path, TunnelOptions tunnel, KnownManagers managers,
       Optional<NodeIdentity> identity) {
     this.environment = environment;

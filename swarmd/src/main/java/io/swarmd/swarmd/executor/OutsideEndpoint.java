@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The value of {@code --tunnel-addr} with the host's present address. A name is looked up once a minute, in the background. The
- * last address stays while the name is not found.
+ * The value of {@code --tunnel-addr} with the host's current address. A name is resolved once a minute, in the background. The
+ * last address is kept while resolution fails.
  */
 final class OutsideEndpoint implements Supplier<String> {
 

@@ -42,7 +42,7 @@ public final class ClientTrust {
     return of(certificate, key, roots);
   }
 
-  /** For the Docker API alone, which asks the leader about each certificate that {@link LoginTrust} lets through. */
+  /** Only for the Docker API, which has the leader verify each certificate that {@link LoginTrust} accepts. */
   static SSLContext withLogins(Path authority, Path certificate, Path key) {
     List<X509Certificate> roots = certificates("--tlscacert", authority);
     warnOfKey("--tlscacert", authority);
@@ -52,7 +52,7 @@ public final class ClientTrust {
   /**
    * For browsers: users who may view the swarm, and users who may change it.
    *
-   * @throws InvalidOption also when one authority signs for both, because then everybody could change it
+   * @throws InvalidOption also if one CA signs for both, because then everybody could change it
    */
   static SSLContext ofViewers(Path viewers, Optional<Path> rulers, Path certificate, Path key) {
     List<X509Certificate> roots = new ArrayList<>(certificates("--web-tlscacert", viewers));
@@ -67,7 +67,7 @@ public final class ClientTrust {
     return of(certificate, key, roots);
   }
 
-  /** Whether one of these authorities signed the certificate that a client presents. */
+  /** Whether one of these CAs signed the client's certificate. */
   static Predicate<X509Certificate[]> signedBy(Path authority) {
     List<X509Certificate> roots = certificates("--tlscacert", authority);
     return shown -> {

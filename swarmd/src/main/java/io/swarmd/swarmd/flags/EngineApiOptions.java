@@ -21,7 +21,7 @@ public final class EngineApiOptions {
   private static final String UNIX = "unix://";
   private static final String TCP = "tcp://";
   private static final String PASSED = "fd://";
-  /** An address with rights of its own. A path may have commas, as long as no {@code =} follows. */
+  /** An address with restricted permissions. A path may contain commas, as long as no {@code =} follows. */
   private static final Pattern LIMITED = Pattern.compile("(.*?),([^,=/]*=.*)");
   private static final String VIEWER = "role=viewer";
   private static final String TEAM = "team=";
@@ -95,7 +95,7 @@ public final class EngineApiOptions {
     });
   }
 
-  /** Of two listeners at one path the later would win, and its clients would get rights that were meant for others. */
+  /** With two listeners on one path the later would win, and its clients would get permissions meant for others. */
   private void checkLimited() {
     for (String address : listen) {
       if (limited(address).isPresent() && listen.stream().filter(other -> place(opened(other)).equals(place(opened(address))))

@@ -24,7 +24,7 @@ public final class InstalledOptions {
     return Options.read(file == null ? own : ConfigurationFile.before(file, own));
   }
 
-  /** The daemon's state directory. If it was named, no file is read, so that a broken one is not in the way. */
+  /** The daemon's state directory. If it was given explicitly, no file is read, so a broken one does no harm. */
   public Path stateDirectory() {
     return stateDirectory != null ? stateDirectory : read().stateDirectory;
   }

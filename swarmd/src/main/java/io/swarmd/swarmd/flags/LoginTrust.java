@@ -16,7 +16,7 @@ import javax.net.ssl.X509TrustManager;
 final class LoginTrust implements X509TrustManager {
 
   private final X509TrustManager others;
-  /** Clients show a certificate only if the server names its issuer. Only the name of this one is sent. */
+  /** Clients present a certificate only if the server lists its issuer. Only this certificate's name is sent. */
   private final X509Certificate named = UserAuthority.root(UserAuthority.create(Instant.now()));
 
   /** @param others checks all other certificates */

@@ -282,7 +282,7 @@ public final class Options {
     advertiseRemoteApi = known.toString();
   }
 
-  /** The address of this node's container engine, whether or not one runs. It stays the same once there is one. */
+  /** The address of this node's container engine, whether or not it is running. Fixed once an engine is found. */
   public String engineAddress() {
     if (!namedEngine.isEmpty()) {
       return namedEngine;
@@ -318,7 +318,7 @@ public final class Options {
     }
   }
 
-  /** The external authorities that sign certificates; empty when the managers do. */
+  /** The external CAs; empty if the managers sign certificates. */
   public List<ExternalCA> externals() {
     try {
       List<ExternalCA> externals = externalCa.stream().map(AuthorityOption::parse).toList();

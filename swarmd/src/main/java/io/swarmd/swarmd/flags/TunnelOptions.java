@@ -30,9 +30,9 @@ public final class TunnelOptions {
   }
 
   /**
-   * Returns where nodes of other sites reach this one; empty if no flag says so.
+   * Returns this node's address for nodes at other sites; empty if not configured.
    *
-   * @throws InvalidOption when they could not
+   * @throws InvalidOption if the address is unusable
    */
   public Optional<HostAndPort> outside() {
     if (address.isEmpty() || isOff()) {

@@ -94,7 +94,7 @@ public final class WebOptions {
   }
 
   /**
-   * The page's settings; call it after the check.
+   * The web UI's settings; call it after validation.
    *
    * @param host this machine's name
    */

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles what Docker Engines announce. Managers know everything already, except where to send packets.
+ * Handles announcements of Docker Engines. Managers need only the packet destinations.
  *
- * @param places receives that: for a network, the node address of each address in it
+ * @param places receives, for a network, the node address of each address in it
  */
 record EngineNewsListener(BiConsumer<String, Map<IpAddress, IpAddress>> places) implements GossipListener {
 

@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes a node leave its cluster. A manager is first removed from the Raft group, so that no dead member counts towards the
- * quorum; then its tasks end, the managers are informed, and its state is erased (docs/reference/identity/members.md, 13.10 and
- * 15.10). Once started, this continues whatever the managers answer; the caller is warned about what could not be reported to
- * them. Blocks; any thread may call.
+ * quorum; then its tasks stop, the managers are notified, and its state is erased (docs/reference/identity/members.md, 13.10 and
+ * 15.10). Once started, this continues regardless of the managers' responses; the caller is warned about failed notifications.
+ * Blocks; thread-safe.
  */
 public final class LeaveCoordinator {
 
@@ -60,11 +60,11 @@ public final class LeaveCoordinator {
   }
 
   /**
-   * Leaves as a Docker Engine does: the node stays listed as down until somebody removes it. Call {@link #end} afterwards, unless
-   * this is refused.
+   * Leaves as a Docker Engine does: the node stays listed as down until it is removed. Call {@link #end} afterwards, unless this
+   * is rejected.
    *
    * @param force whether a manager may leave
-   * @throws Refused when the node stays as it is
+   * @throws Refused if the node stays unchanged
    */
   public void leave(boolean force, Consumer<Progress> listener) {
     leave(force, listener, report -> notifier.reportDown(node.nodeId()));
@@ -88,7 +88,7 @@ public final class LeaveCoordinator {
   }
 
   /**
-   * Ends the process; call it once the caller has its answer.
+   * Exits the process; call it once the caller has its response.
    *
    * @param failure why the leave was aborted, if it was
    */
@@ -161,7 +161,7 @@ public final class LeaveCoordinator {
     }
   }
 
-  /** Asks the leader through the leaving node's own manager. Blocks for some seconds at most. */
+  /** Calls the leader through the leaving node's own manager. Blocks for a few seconds at most. */
   private static final class OwnManager {
 
     private static final int CALL_SECONDS = 10;
@@ -184,7 +184,7 @@ public final class LeaveCoordinator {
       return control.orElseThrow().withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Empty when there is no answer. */
+    /** Empty if there is no response. */
     Optional<ManagerCounts> counts() {
       if (control.isEmpty()) {
         return Optional.empty();
@@ -245,7 +245,7 @@ public final class LeaveCoordinator {
     private LeaveRefusal() {}
 
     /**
-     * @param leads whether the node's own manager has a leader to ask
+     * @param leads whether the node's own manager has a leader
      * @param counts the number of managers, if known
      */
     static String of(boolean leads, Optional<ManagerCounts> counts) {

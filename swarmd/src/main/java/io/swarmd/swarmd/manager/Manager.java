@@ -220,7 +220,10 @@ public final class Manager implements AutoCloseable {
     return () -> intercepted;
   }
 
-  /** This manager asks itself by its socket, as it may not reach its own address. It may lead before that socket is served. */
+  /**
+   * This manager calls itself through its socket, as its own address may be unreachable. It may lead before that socket is
+   * served.
+   */
   private BackupGrpc.BackupBlockingStub backupStub(Member manager) {
     return manager.raftId() == raft.group().ownRaftId()
         ? BackupGrpc.newBlockingStub(connections.leader).withWaitForReady() : BackupGrpc.newBlockingStub(links.to(manager));
@@ -376,8 +379,8 @@ public final class Manager implements AutoCloseable {
     }
 
     /**
-     * Calls the controller of a CSI plugin on a node (docs/reference/dispatch/connections.md, 12.6). A failure of the plugin is
-     * an answer.
+     * Calls the controller of a CSI plugin on a node (docs/reference/dispatch/connections.md, 12.6). A plugin failure is returned
+     * in the response.
      */
     CompletableFuture<DriverAnswer> callDriver(String nodeId, DriverCall call) {
       return rpc.call(OpenConnection.newBuilder().setNodeId(nodeId).setDriver(call).build(), CSI_TIMEOUT)

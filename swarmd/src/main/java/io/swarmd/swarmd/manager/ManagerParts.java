@@ -77,16 +77,16 @@ import java.util.stream.Stream;
 /** The parts of a manager above the store: the services it binds and the loops its leader runs. */
 final class ManagerParts implements AutoCloseable {
 
-  /** Tests do not wait for half a day. */
+  /** Configurable, so that tests need not wait half a day. */
   private static final Duration KEY_PERIOD = Optional.ofNullable(System.getProperty("swarmd.network-keys.period"))
       .map(Duration::parse).orElse(NetworkKeyRotation.PERIOD);
 
   /**
-   * The manager they are parts of.
+   * The owning manager.
    *
-   * @param advertised where other nodes reach it
-   * @param allocation what networks and published ports keep off while it leads
-   * @param lateRenewal how long after the end of its certificate a worker is let in again
+   * @param advertised its address for other nodes
+   * @param allocation the subnets and ports excluded while it leads
+   * @param lateRenewal how long after expiry a worker may still renew its certificate
    */
   record Self(NodeIdentity identity, HostAndPort advertised, AllocatorSettings allocation, Duration lateRenewal,
       SecretProvider secretDrivers) {}
@@ -147,7 +147,7 @@ final class ManagerParts implements AutoCloseable {
         address -> NodeChannels.toManager(self.identity(), address).build()));
   }
 
-  /** What both the remote port and the control socket serve. */
+  /** The services of both the remote port and the control socket. */
   List<BindableService> services(ImageLookup images) {
     WaitingService waiting = new WaitingService(store, workers, RouteHealth::advice);
     ManagerContext context = new ManagerContext(lasting, store, group, workers);
@@ -178,18 +178,18 @@ final class ManagerParts implements AutoCloseable {
         new VolumeHomesService(lasting, store, group, workers, nodes));
   }
 
-  /** Stands before every service, and behind the proxy: the manager that answers a call checks it. */
+  /** Intercepts every service, after the leader proxy: the manager that handles a call checks it. */
   ServerInterceptor access() {
     return access;
   }
 
-  /** What the remote port alone serves, for it is asked by other nodes only. */
+  /** The services of the remote port only, which only other nodes call. */
   List<BindableService> remoteServices() {
     return List.of(new RaftMembershipService(membership), new RaftService(group),
         new FarewellService(lasting, store, group, workers));
   }
 
-  /** @param drivers make cluster volumes */
+  /** @param drivers create cluster volumes */
   List<Leadership.Part> leaderParts(DriverControllers drivers, TaskCommands commands, ImagesOnNodes images) {
     List<Leadership.Part> parts = new ArrayList<>();
     LeaderLoop.Settings settings = new LeaderLoop.Settings(
@@ -198,14 +198,14 @@ final class ManagerParts implements AutoCloseable {
     for (LeaderLoop loop : LeaderLoop.all(environment, together, group, settings, features)) {
       parts.add(new Leadership.Part(loop.name(), term -> loop.start(store, term, metrics)::run));
     }
-    // The broker before the dispatcher: a node that has a session finds it.
+    // Start the broker before the dispatcher, so that a node with a session finds it.
     parts.add(new Leadership.Part("log-broker", this::startLogBroker));
     parts.add(new Leadership.Part("dispatcher", this::startDispatcher));
     parts.add(new Leadership.Part("roles", this::startRoles));
     return parts;
   }
 
-  /** What nodes are told of networks. */
+  /** The network updates for nodes. */
   NetworkFeed networks() {
     return networks;
   }
@@ -238,14 +238,14 @@ final class ManagerParts implements AutoCloseable {
     };
   }
 
-  /** Ends the streams that would otherwise hold up the servers' stop. */
+  /** Closes the streams that would delay server shutdown. */
   void endStreams() {
     watches.endStreams();
     networks.endStreams();
     membership.close();
   }
 
-  /** To be called once the servers have stopped, as their last answers need the workers. */
+  /** Call this after the servers have stopped, as their last responses need the workers. */
   @Override
   public void close() {
     externals.close();

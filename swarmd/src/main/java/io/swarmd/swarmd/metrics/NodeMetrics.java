@@ -51,12 +51,12 @@ public final class NodeMetrics {
     return served.isPresent() ? served.get() : Metrics.NONE;
   }
 
-  /** Also serves what the node knows about its swarm. */
+  /** Also exports the node's swarm metrics. */
   public void show(Supplier<NodeCredentials> self, Supplier<Optional<ManagerState>> manager) {
     served.ifPresent(metrics -> metrics.add(new SwarmCollector(self, manager)));
   }
 
-  /** Also serves what the node's tasks use, and the free space of the disk that has the state directory. */
+  /** Also exports the resource usage of the node's tasks, and the free space on the state directory's disk. */
   public void showUsage(Supplier<CompletableFuture<List<MeasuredTask>>> agent, Supplier<Instant> clock, Path directory) {
     served.ifPresent(metrics -> metrics.add(new UsageCollector(agent, UsageCollector.LIMIT, clock, directory)));
   }

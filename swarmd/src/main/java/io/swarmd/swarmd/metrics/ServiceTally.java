@@ -16,10 +16,10 @@ final class ServiceTally {
   /**
    * The published values.
    *
-   * @param wanted how many tasks should run; empty for a job, which ends
-   * @param most the highest count of a service that is scaled by load
-   * @param restarts tasks that replaced one that had ended by itself
-   * @param failures tasks that ended with an error while they were to run
+   * @param wanted desired tasks; empty for a job
+   * @param most the maximum replicas of an autoscaled service
+   * @param restarts tasks that replaced one that had exited on its own
+   * @param failures tasks that failed while they should run
    * @param update {@code UNKNOWN} when there was none
    */
   record Reading(String name, OptionalLong wanted, Optional<Long> most, long running, long restarts, long failures,
@@ -34,7 +34,7 @@ final class ServiceTally {
   private long failures;
 
   void is(Service now) {
-    // One that is stopped lacks no task.
+    // A stopped service has no desired tasks.
     service = EffectiveService.of(now);
   }
 

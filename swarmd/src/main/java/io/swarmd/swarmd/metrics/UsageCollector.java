@@ -73,7 +73,7 @@ record UsageCollector(Supplier<CompletableFuture<List<MeasuredTask>>> agent, Dur
         requests(rows), responseTimes(rows), freeSpace());
   }
 
-  /** Each door has its own series, as a new one counts from zero. */
+  /** Each proxy has its own series, as a new one counts from zero. */
   private static CounterSnapshot requests(List<Row> rows) {
     CounterSnapshot.Builder counter =
         CounterSnapshot.builder().name("swarm_route_requests").help(MetricNames.help("swarm_route_requests_total"));

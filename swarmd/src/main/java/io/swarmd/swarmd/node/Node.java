@@ -105,7 +105,7 @@ public final class Node implements AutoCloseable {
     this.cleanup = made;
     made.keep(loop);
     liveRestore = options.liveRestore;
-    // A starting Engine answers the questions below only after its calls to the network plugin have returned.
+    // A starting Engine responds to the queries below only after its calls to the network plugin have returned.
     Optional<StandbyDriver> standby = new PluginMarker(directory.path()).standBy().map(made::keep);
     ExecutorChoice settled = ExecutorChoice.parse(options.executor).settled(options);
     Recovery recovery = new Recovery(options, directory);

@@ -28,13 +28,13 @@ final class DriverProtocol {
   private static final int OK = 200;
   private static final int LONGEST_ERROR = 300;
 
-  /** Go reads the names of fields in any case. */
+  /** Go matches field names case-insensitively. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Answer(byte[] value, String err, boolean doNotReuse) {}
 
   private DriverProtocol() {}
 
-  /** @throws IOException with a text for users, which repeats nothing that may be the value */
+  /** @throws IOException with a message for users that never contains the secret's value */
   static ProvidedSecret ask(Path socket, Secret secret, Task task) throws IOException {
     return answer(PluginCall.send(socket, "SecretProvider.GetSecret", body(secret, task).toString()));
   }

@@ -17,15 +17,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The secret drivers of this machine: programs with a socket in one folder, and plug-ins of the Engine
+ * The secret drivers of this machine: programs with a socket in one directory, and Engine plugins
  * (docs/reference/dispatch/sessions-and-assignments.md, 2.3.6). They are looked up for each call, so nothing runs while no secret
  * has a driver. Thread-safe.
  *
- * @param engine the address of this machine's Engine; asked for each time, as one may be installed later
+ * @param engine the address of this machine's Engine; evaluated each time, as one may be installed later
  */
 public record SecretDrivers(Path folder, Supplier<String> engine) implements SecretProvider {
 
-  /** A name must not lead out of the folder. */
+  /** Prevents path traversal. */
   private static final Pattern FILE_NAME = Pattern.compile("\\w[\\w.-]*");
   /** An Engine that hangs must not hold up a call to the manager. */
   private static final int SEARCH_SECONDS = 10;
@@ -69,7 +69,7 @@ public record SecretDrivers(Path folder, Supplier<String> engine) implements Sec
 
   private Optional<Path> find(String driver) {
     String name = DriverName.plain(driver);
-    // The two places that Docker has below /run/docker/plugins.
+    // The two locations that Docker uses below /run/docker/plugins.
     return Stream.of(name + ".sock", name + "/" + name + ".sock").filter(_ -> FILE_NAME.matcher(name).matches())
         .map(folder::resolve).filter(Files::exists).findFirst().or(() -> EnginePlugins.secretDriver(engine.get(), name));
   }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 record DaemonArguments(List<String> lasting, List<String> first) {
 
   private static final String FORCED = "--force-new-cluster";
-  /** Flags that create a node in an empty directory, and are refused once there is one. */
+  /** Flags that create a node in an empty directory, and are rejected once there is one. */
   private static final Set<String> FILLING = Set.of("--restore", "--restore-key", "--take-over");
   private static final Set<String> OF_FIRST = Set.of("--join-addr", "--join-token", "--restore", "--restore-key",
       "--take-over", FORCED);

@@ -56,8 +56,7 @@ final class RememberedAddresses {
   }
 
   /**
-   * An address on today's command line takes precedence over the saved one, and values that belong to an old address are dropped
-   * with it.
+   * An address on the current command line overrides the saved one, and values that belong to an old address are dropped with it.
    */
   static Map<String, String> inForce(Map<String, String> remembered, Map<String, String> before, Map<String, String> today,
       Predicate<String> isHere) {

@@ -208,7 +208,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
 
   @Override
   public String found(Founding founding) {
-    // Refuse before anything is stopped.
+    // Validate before anything is stopped.
     String advertised = addresses.areDaemons() ? founding.advertiseAddress() : MachineAddress.toAdvertise(founding);
     List<String> flags = RequestFlags.of(founding, addresses.choose(
         founding.listenAddress(), advertised, founding.dataPathAddress()));
@@ -369,9 +369,9 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
   }
 
   /**
-   * How long a client waits for something that continues without it.
+   * How long a client waits for an operation that continues without it.
    *
-   * @param over the answer when the time is over
+   * @param over the error on timeout
    */
   private record ClientTimeout(int seconds, Failure over) {
 

@@ -76,8 +76,8 @@ public record TakeOver(Path directory, EngineSwarm swarm) implements ImportedClu
   }
 
   /**
-   * The Engine's directory may since belong to a worker, or be gone. A user who left the flag in place must not search for a
-   * fault there.
+   * The Engine's directory may now belong to a worker, or be gone. An error about it would mislead a user who left the flag in
+   * place.
    */
   private static void refuseAgain(Options options) {
     if (StoredNode.in(options.stateDirectory).exists()) {

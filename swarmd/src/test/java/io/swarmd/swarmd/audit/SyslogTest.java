@@ -87,7 +87,7 @@ class SyslogTest {
     assertThat(directory.resolve("behind")).doesNotExist();
   }
 
-  /** The loop does not run here, like one that a server holds in a write. */
+  /** The loop does not run here, as if blocked in a write to the server. */
   @Test
   void aLineThatWaitsTooLongIsAFailure() {
     Syslog syslog = syslog("unix://" + directory.resolve("log"));

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The leader's loops that act unasked wait for the last manager, and begin at once when it is upgraded. */
+/** Leader loops that act automatically wait for the last manager, and start as soon as it is upgraded. */
 class LoopsDuringUpgradeTest {
 
   private final SimulatedEnvironment environment = new SimulatedEnvironment(1);

@@ -144,7 +144,7 @@ public final class WebPage implements AutoCloseable {
       names().forEach(name -> routes.get("/" + name, read(name)::answer));
     }
 
-    /** Code cannot list a folder of a jar, so a file in the folder lists the names. */
+    /** Code cannot list a directory of a jar, so a file in the directory lists the names. */
     private static List<String> names() {
       return new String(bytes("files"), StandardCharsets.UTF_8).lines().toList();
     }

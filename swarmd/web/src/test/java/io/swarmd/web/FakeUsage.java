@@ -7,7 +7,7 @@ import io.swarmd.api.v1.ListUsageResponse;
 import io.swarmd.api.v1.UsageGrpc;
 import io.swarmd.api.v1.UsageRates;
 
-/** A leader that has figures of task t1 of service s1 on node m1. Asked for the service "old", it is of an earlier release. */
+/** A leader with metrics for task t1 of service s1 on node m1. For the service "old" it acts as an earlier release. */
 final class FakeUsage extends UsageGrpc.UsageImplBase {
 
   private static final UsageRates USE = UsageRates.newBuilder().setCpus(0.25).setMemoryBytes(64 << 20).setSent(0).build();

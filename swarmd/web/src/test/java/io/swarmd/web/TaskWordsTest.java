@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the page's scripts say of tasks. Node.js runs them. */
+/** The task status texts of the page's scripts, run with Node.js. */
 @Tag("longer")
 @Needs("node")
 class TaskWordsTest {

@@ -99,7 +99,7 @@ public final class TestObjects {
     return secret.build();
   }
 
-  /** @param why the reason why it waits; empty for a volume that is there */
+  /** @param why the pending reason; empty for a created volume */
   public static Volume volume(String id, String name, String why) {
     Volume.Builder volume = Volume.newBuilder().setId(id).setMessage(why);
     volume.getMetaBuilder().setCreatedAt(ago(90_000));

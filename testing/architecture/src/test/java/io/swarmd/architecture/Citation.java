@@ -9,21 +9,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What a comment names of docs/reference, as {@code (x sheet, 2.3 rule 6, 4.1 and section 10)}.
+ * A comment's citation of docs/reference, such as {@code (x sheet, 2.3 rule 6, 4.1 and section 10)}.
  *
  * @param text as written
- * @param topic with which the name of its folder begins
- * @param numbers each as it may be meant: a section, or a rule of the section named before it
+ * @param topic the prefix of its directory's name
+ * @param numbers the possible readings of each: a section, or a rule of the preceding section
  */
 record Citation(String text, String topic, List<String[]> numbers) {
 
   private static final String DESIGN = "design";
   private static final Pattern BEGINNING = Pattern.compile("\\b(?!(?:the|a|this|that|fact) )([A-Za-z][a-z-]+) sheets?"
       + "(?=[,;.:)'*]| \\*/)|\\b[dD]esign notes(?=[,;.:)])|\\bdocs/reference/([a-z-]+)[a-z/-]*\\.md(?=, )");
-  /** A rule may be a row such as 8c; the letter is the row's own matter. */
+  /** A rule may be a row such as 8c; the letter is ignored. */
   private static final Pattern NUMBER = Pattern.compile("[,;]? (?:and |to |or )?"
       + "(?:(sections?|rules?|table|steps?) )?(\\d+(?:\\.\\d+)*|[A-H]\\d?)(?:(?<=\\d)[a-z])?\\b");
-  /** Where a comment goes on in its next line. */
+  /** A line break within a comment. */
   private static final Pattern LINE_END = Pattern.compile("\\n\\s*(?:\\*(?!/)|//)?\\s*");
 
   static List<Citation> in(String source) {

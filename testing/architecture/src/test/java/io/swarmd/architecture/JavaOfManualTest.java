@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The Java in these pages is a part of code that tests run. */
+/** The Java snippets in these pages come from code that tests run. */
 class JavaOfManualTest {
 
   private static final Path ROOT = Checkout.ROOT;

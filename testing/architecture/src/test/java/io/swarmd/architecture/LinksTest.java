@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Every link from a page of the manual to a file of the repository, or to a heading, leads there. */
+/** Every link from the manual to a repository file or heading resolves. */
 class LinksTest {
 
   private static final Path ROOT = Checkout.ROOT;
@@ -45,7 +45,7 @@ class LinksTest {
     return Files.exists(target) && (heading == null || anchors(target).contains(heading));
   }
 
-  /** As GitHub names headings. */
+  /** Generates anchors as GitHub does. */
   private static List<String> anchors(Path page) {
     try (Stream<String> lines = Files.lines(page)) {
       return lines.filter(line -> line.startsWith("#")).map(line -> line.replaceFirst("#+ ", "").toLowerCase(Locale.ROOT)

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whatever the log, a task or a node says can be looked up in docs/reference/messages.md. */
+/** Every log, task and node message is listed in docs/reference/messages.md. */
 class MessagesTest {
 
   private static final Path ROOT = Checkout.ROOT;
-  /** Measurements, libraries for tests, and the command line, whose errors stand alone. */
+  /** Benchmarks, test libraries, and the CLI, whose errors are self-explanatory. */
   private static final Set<String> OTHERS =
       Set.of("testing/bench", "swarmd/embed", "swarmd/junit", "swarmd/simulation", "swarmctl", "core/test-tools");
   /** An argument before the text, which may call something itself. */

@@ -23,7 +23,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The loops that are no reconcilers go on too when they fail on one service. */
+/** Loops other than reconcilers also continue after failing on one service. */
 class OneBadServiceTest {
 
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");

@@ -19,18 +19,15 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.stream.Stream;
 
-/**
- * What other programs are promised: all that is public in a few packages. It shows no type that they are not promised, so that
- * the rest can change.
- */
+/** The stable API: everything public in a few packages. It exposes no other types, so that the rest can change. */
 @ArchTag("longer")
 @AnalyzeClasses(packages = "io.swarmd", importOptions = ImportOption.DoNotIncludeTests.class)
 class PromisedApiTest {
 
-  /** The parts that are made for other programs, promised or not. */
+  /** The packages intended for other programs, stable or not. */
   static final String[] PROGRAMS = {"io.swarmd.embed..", "io.swarmd.junit..", "io.swarmd.simulation.."};
   private static final String[] PROMISED = {"io.swarmd.embed", "io.swarmd.junit", "io.swarmd.simulation"};
-  /** The messages and services of the wire are promised to everybody. */
+  /** The wire messages and services are stable too. */
   private static final String[] SHOWN =
       {"java..", "io.swarmd.api", "io.grpc..", "com.github.dockerjava.api..", "org.junit.jupiter.api.."};
 

@@ -15,10 +15,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The pages of docs/reference, and the design notes. Each sheet is a folder, and no section has its number twice there.
+ * The pages of docs/reference, and the design notes. Each topic is a directory with unique section numbers.
  *
- * @param sections by page: the numbers of its sections, and of the rules in them (7.1 has a rule 7.1.8)
- * @param scenarios by page of the folder scenarios: the numbers that tests may name
+ * @param sections by page: the numbers of its sections and their rules (7.1 has a rule 7.1.8)
+ * @param scenarios by page of the scenarios directory: the numbers that tests may cite
  */
 record Reference(Map<String, Set<String>> sections, Map<String, Set<String>> scenarios) {
 

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What code, tests and docs name of docs/reference is there. */
+/** All citations of docs/reference in code, tests and docs resolve. */
 class ReferenceTest {
 
   private static final Path ROOT = Checkout.ROOT;

@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The texts that code gives to users, found in its source: what is only known when it runs is "..." there. */
+/** Extracts user-facing messages from source code. Runtime values appear as "...". */
 final class SourceMessages {
 
   private SourceMessages() {}
@@ -49,7 +49,7 @@ final class SourceMessages {
     return texts;
   }
 
-  /** The texts that are added up from here to the end of the argument, with "..." for all between them. */
+  /** Concatenates the literals from here to the end of the argument, with "..." for everything between them. */
   private static String text(String source, int from) {
     StringBuilder text = new StringBuilder();
     int depth = 0;

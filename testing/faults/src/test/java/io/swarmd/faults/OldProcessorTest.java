@@ -67,7 +67,7 @@ class OldProcessorTest {
         .contains(" READY ");
   }
 
-  /** With {@code AOTMode=on} Java ends where it cannot use the cache. Without a cache the test would prove nothing. */
+  /** With {@code AOTMode=on}, Java exits if it cannot use the cache. Without a cache the test would prove nothing. */
   private Process start(String program, String... arguments) throws IOException {
     List<String> command = new ArrayList<>(new BuiltProgram(program).with("-XX:AOTMode=on").command());
     command.addAll(List.of(arguments));

@@ -55,7 +55,7 @@ final class GuideMachines implements AutoCloseable {
     Path installed = Path.of(System.getProperty("guides.package", new BuiltProgram("swarmd").root().toString()));
     install("swarmd", new BuiltProgram(installed, "swarmd").command());
     install("swarmctl", new BuiltProgram(installed, "swarmctl").command());
-    // The quotes end those around the word: each machine has its own name.
+    // These quotes close those around the argument, so each machine expands its own name.
     install("folders-driver",
         FolderDriver.command(DRIVER, new FolderStore(Path.of("/mnt/storage")), Settings.of("'$(hostname)'")));
     MANAGERS.forEach(this::add);

@@ -75,7 +75,7 @@ final class GuideRunner {
         machines.run("m1", "swarmctl " + kind + " rm " + id);
       }
     }
-    // A network goes only after its last task.
+    // A network can be removed only after its last task.
     repeat("m1", "for name in $(swarmctl network ls --format '{{.Name}}' | grep -Ev '^(bridge|host|ingress)$'); "
         + "do swarmctl network rm $name; done", List::isEmpty, PATIENCE);
   }
@@ -120,7 +120,7 @@ final class GuideRunner {
     swarmRuns = swarmRuns || page.remainder().equals(Page.SWARM);
   }
 
-  /** A command that does not end prints nothing, so the tasks and the logs have to say what it waited for. */
+  /** A command that hangs prints nothing, so the tasks and logs must show what it waited for. */
   private List<String> runOrExplain(Step step) throws IOException {
     try {
       return run(step);

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 class BesideComposeTest {
 
   private static final Path FILES = Path.of("src/test/compose").toAbsolutePath();
-  /** What a process cannot see of itself, or sees differently on each kind of cgroup. */
+  /** Settings that a process cannot see, or sees differently in each cgroup version. */
   private static final String SETTINGS = Stream.of(
           Stream.of("Memory", "MemorySwap", "MemorySwappiness", "NanoCpus", "CpuShares", "CpuPeriod", "CpuQuota", "PidsLimit",
               "OomKillDisable", "Runtime", "CgroupnsMode", "CgroupParent", "UsernsMode", "UTSMode", "IpcMode",

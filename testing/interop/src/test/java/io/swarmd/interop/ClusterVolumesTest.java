@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Cluster volumes of a swarm with one node, from their making to their removal, for tasks that are processes. */
+/** The lifecycle of cluster volumes in a single-node swarm, with process tasks. */
 @Timeout(400)
 @Needs({Tools.ROOT, "ip", "nsenter", "unshare", "bash", "mount"})
 class ClusterVolumesTest {

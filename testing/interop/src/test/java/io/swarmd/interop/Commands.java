@@ -3,14 +3,14 @@ package io.swarmd.interop;
 import io.swarmd.testtools.engine.Output;
 import java.util.function.Supplier;
 
-/** Treats the answers that commands give on a busy machine as a user would. */
+/** Handles transient command errors on a busy machine as a user would. */
 public final class Commands {
 
   private static final int MOST_ATTEMPTS = 20;
 
   private Commands() {}
 
-  /** Repeats a command while it is refused because the swarm wrote its object between the command's reading and writing. */
+  /** Retries a command while it is rejected because the swarm updated its object between the read and the write. */
   public static Output inSequence(Supplier<Output> command) {
     Output output = command.get();
     for (int attempt = 1; attempt < MOST_ATTEMPTS && isOutOfSequence(output); attempt++) {

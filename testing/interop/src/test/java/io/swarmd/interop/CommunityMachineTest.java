@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * A Docker Engine joins on the machine of a {@code swarmd} manager. Programs that look after a swarm then see a single machine,
- * as with Docker.
+ * A Docker Engine joins on the machine of a {@code swarmd} manager. Swarm management tools then see a single machine, as with
+ * Docker.
  */
 @Timeout(400)
 class CommunityMachineTest {

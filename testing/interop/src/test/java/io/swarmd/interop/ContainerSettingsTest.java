@@ -49,7 +49,7 @@ class ContainerSettingsTest {
     Path cdi = Files.createDirectories(folder.path().resolve("cdi"));
     Files.writeString(cdi.resolve("toy.json"), ToyDevices.TOY);
     beside = HAS_CDI ? engine("able", "--cdi-spec-dir", cdi.toString()) : engine("able");
-    // A folder of devices like /dev/dri, which only this machine sees.
+    // A directory of devices like /dev/dri, which only this machine sees.
     beside.machine().run("bash", "-c", "[ ! -d /dev/net ] || { mount -t tmpfs tmpfs /dev/net && mknod /dev/net/toy c 1 5; }")
         .orFail();
     Path home = folder.path().resolve("manager");
@@ -146,7 +146,7 @@ class ContainerSettingsTest {
     assertThat(beside.docker("inspect", "-f", "{{.HostConfig.ShmSize}}", container()).orFail()).isEqualTo("16777216");
   }
 
-  /** Some machines for tests let no container start with all rights, so it is looked at also if it did not. */
+  /** Some test machines cannot start privileged containers, so it is inspected even if it did not start. */
   @Test
   @Tag("compose-files-20")
   void aContainerIsPrivileged() throws IOException {
@@ -156,7 +156,7 @@ class ContainerSettingsTest {
             assertThat(beside.docker("inspect", "-f", "{{.HostConfig.Privileged}}", container).orFail()).isEqualTo("true")));
   }
 
-  /** The GPUs come while the node runs. */
+  /** The GPUs are added while the node runs. */
   @Test
   @Tag("looks-after-itself-40")
   @Tag("looks-after-itself-41")

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Keeps each shared swarm only as long as its tests run, because idle swarms take processor time from all others. The test
- * classes of a swarm have the same {@link ResourceLock}. They run one after the other, and the last one ends the swarm.
+ * Keeps each shared swarm only while its tests run, because idle swarms take CPU time from all others. The test classes of a
+ * swarm have the same {@link ResourceLock}. They run sequentially, and the last one stops the swarm.
  */
 public final class SharedSwarms implements ClassOrderer {
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /**
- * CDI devices that are only other names of harmless files, and what services do with them.
+ * CDI devices that are aliases of harmless files, and checks of services that use them.
  *
  * @param shell runs a line in a container and returns its output
  */

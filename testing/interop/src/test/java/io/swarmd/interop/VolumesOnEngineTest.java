@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * A Docker Engine is a worker of {@code swarmd} and mounts cluster volumes, as from version 23 on it can. Managers call the
- * driver's controller on a node with {@code swarmd}.
+ * A Docker Engine (23 or later) is a worker of {@code swarmd} and mounts cluster volumes. Managers call the driver's controller
+ * on a {@code swarmd} node.
  */
 @Timeout(400)
 @Needs({Tools.ROOT, "ip", "nsenter", "dockerd", "docker"})
@@ -51,7 +51,7 @@ class VolumesOnEngineTest {
     assumeTrue(Double.parseDouble(engine.docker("version", "-f", "{{.Server.APIVersion}}").orFail()) >= FIRST_API,
         "this Engine has no cluster volumes: OTHER_ENGINE names a later one");
     EngineImage.importInto(engine);
-    // Engines do not make the folder in which a volume is staged, and do not unstage it.
+    // Engines neither create a volume's staging directory nor unstage it.
     FolderPlugin.write(folder.path().resolve("plugin"), store, Settings.of("engine").withoutStaging());
     engine.docker("plugin", "create", "folders", folder.path().resolve("plugin").toString()).orFail();
     engine.docker("plugin", "enable", "folders").orFail();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** A {@code swarmd} worker mounts cluster volumes for a Docker Engine that manages the swarm, as from version 23 on they can. */
+/** A {@code swarmd} worker mounts cluster volumes in a swarm managed by a Docker Engine (23 or later). */
 @Timeout(400)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(SharedSwarm.class)
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 class VolumesUnderEngineTest {
 
   private static final String NODE = "mounting";
-  /** As the Engine calls its plug-in: it compares names letter by letter. */
+  /** The Engine's name for the plugin: it compares names exactly. */
   private static final String DRIVER = "folders:latest";
   private static final double FIRST_API = 1.42;
 
@@ -53,7 +53,7 @@ class VolumesUnderEngineTest {
     this.swarm = stock.swarm();
   }
 
-  /** Only once: an Engine that manages never learns that a plug-in was replaced by another of its name. */
+  /** Only once: a managing Engine never notices that a plugin was replaced by another of the same name. */
   @BeforeAll
   void installDriver() throws IOException {
     assumeTrue(Double.parseDouble(engine.docker("version", "-f", "{{.Server.APIVersion}}").orFail()) >= FIRST_API,

@@ -32,15 +32,15 @@ record ContainerProbe(ContainerAccess access, List<String> command) implements H
   private static final Duration NEVER = Duration.ofDays(365 * 100);
 
   /**
-   * The health check of a container: that of its spec, and what this leaves out from its image.
+   * The container's health check from its spec, with unset fields taken from the image.
    *
-   * @param image its id or name
+   * @param image image id or name
    */
   static Optional<HealthCheck> check(Engine podman, HealthConfig spec, String image) {
     return HealthCheck.of(merged(spec, ofImage(podman, image)));
   }
 
-  /** Podman shows this in its own API alone. */
+  /** Only Podman's native API exposes this. */
   private static JsonNode ofImage(Engine podman, String image) {
     return podman.json("/v4.0.0/libpod/images/" + image + "/json").path("Healthcheck");
   }
@@ -66,7 +66,7 @@ record ContainerProbe(ContainerAccess access, List<String> command) implements H
     return WireTime.span(Duration.ofNanos(image.path(field).asLong()));
   }
 
-  /** Has Podman run no health check. It sets up a timer even for the answer that there is none to the one of an image. */
+  /** Disables Podman's own health check. Podman sets up a timer even if the image's check is overridden with NONE. */
   static void disablePodmans(Engine podman, ObjectNode request, String image) {
     request.remove("Healthcheck");
     if (!ofImage(podman, image).path("Test").isEmpty()) {

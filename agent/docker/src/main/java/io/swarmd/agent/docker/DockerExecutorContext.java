@@ -52,7 +52,7 @@ record DockerExecutorContext(
     return prepared.filter(networks -> networks.isNeededBy(task.task()));
   }
 
-  /** Leaves the networks of a task to the Engine only where they are not prepared. */
+  /** Lets the Engine handle the task's networks unless they are prepared here. */
   TaskContainer networked(TaskContainer task) {
     return preparedFor(task).isPresent() ? task.withoutNetworks() : task;
   }

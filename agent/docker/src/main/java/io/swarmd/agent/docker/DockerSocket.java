@@ -21,7 +21,7 @@ public record DockerSocket(Path path, boolean lasting) {
     return DockerSocketMount.of(task, path.toString());
   }
 
-  /** Whether a container from before the restart of swarmd has mounted a socket that no longer answers. */
+  /** Whether a container started before swarmd restarted has mounted a stale socket. */
   boolean isLostTo(InspectContainerResponse container) {
     List<InspectContainerResponse.Mount> mounts = container.getMounts();
     return !lasting && mounts != null

@@ -93,7 +93,7 @@ public final class EngineCleanup {
     });
   }
 
-  /** A refusal for one object does not stop the removal of the others. */
+  /** A failure for one object does not stop the removal of the others. */
   private void change(Function<DockerClient, SyncDockerCmd<Void>> command) {
     try {
       withTimeout(() -> engine.ask(client -> command.apply(client).exec()));

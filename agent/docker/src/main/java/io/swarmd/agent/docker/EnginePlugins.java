@@ -64,7 +64,7 @@ public final class EnginePlugins implements DriverSource {
   private void search() {
     boolean reported = false;
     while (!closed) {
-      // Events since then are repeated, so that no change between reading and listening is missed.
+      // Events are replayed from this time, so no change between listing and subscribing is missed.
       Instant read = Instant.now();
       Events events = new Events();
       current = events;
@@ -73,7 +73,7 @@ public final class EnginePlugins implements DriverSource {
         reported = true;
         events.untilTheyEnd(read);
       } catch (EngineRefusal without) {
-        // Another program that speaks Docker's API, and has no plug-ins.
+        // Another Docker API implementation, without plugin support.
         found.accept(List.of());
         return;
       } catch (RuntimeException away) {
@@ -122,7 +122,7 @@ public final class EnginePlugins implements DriverSource {
   static final class Plugins {
 
     private static final Logger log = LoggerFactory.getLogger(Plugins.class);
-    /** Where every Engine has the sockets of its plug-ins, whatever its own files are. */
+    /** The plugin socket directory of every Engine, regardless of its data root. */
     private static final Path SOCKETS = Path.of("/run/docker/plugins");
     private static final Pattern DRIVER = Pattern.compile("docker\\.csi(node|controller)/1\\..*");
     private static final Pattern SECRETS = Pattern.compile("docker\\.secretprovider/1\\..*");
@@ -150,7 +150,7 @@ public final class EnginePlugins implements DriverSource {
       return SOCKETS.resolve(plugin.path("Id").asText()).resolve(plugin.at("/Config/Interface/Socket").asText());
     }
 
-    /** @param files the plug-in's, on this machine */
+    /** @param files the plugin's directory on the host */
     private static DriverEndpoint place(JsonNode plugin, Path files) {
       String name = plugin.path("Name").asText();
       String shared = plugin.path("Config").path("PropagatedMount").asText();

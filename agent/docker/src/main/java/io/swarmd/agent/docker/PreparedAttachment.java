@@ -64,7 +64,7 @@ public final class PreparedAttachment implements TaskController {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** Looks repeatedly whether the container still exists. */
+  /** Polls until the container is removed. */
   @Override
   public CompletableFuture<Void> awaitEnd() {
     return prepare().thenCompose(opened -> context.events().until(task.getId(), () -> {

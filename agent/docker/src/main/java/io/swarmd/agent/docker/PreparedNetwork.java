@@ -14,17 +14,17 @@ import java.util.List;
  */
 public record PreparedNetwork(Path namespace, List<Path> files) {
 
-  /** What Podman would set up in a network of its own. */
+  /** Settings that Podman applies only to its own networks. */
   private static final List<String> OF_PODMAN = List.of("PortBindings", "Dns", "DnsOptions", "DnsSearch", "ExtraHosts");
 
-  /** @param request creates the container; changed here */
+  /** @param request the container create request; modified in place */
   public void addTo(ObjectNode request) {
     request.remove(List.of("NetworkingConfig", "ExposedPorts"));
     ObjectNode host = request.withObject("/HostConfig");
     host.remove(OF_PODMAN);
     host.put("NetworkMode", "ns:" + namespace);
     ArrayNode binds = list(host, "Binds");
-    // Z has the file labelled for this container: confined ones cannot read others under SELinux.
+    // Z relabels the file so that this container can read it under SELinux.
     files.forEach(file -> binds.add(file + ":/etc/" + file.getFileName() + ":rw,Z"));
   }
 }

@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Writes packed folders (docs/reference/compose-files/deploys.md, 10). Users choose their names and links, and the agent is root.
- * So it writes only new files, and only where no container can reach them yet.
+ * Writes packed directories (docs/reference/compose-files/deploys.md, 10). Users choose their names and links, and the agent is
+ * root. So it writes only new files, and only where no container can reach them yet.
  */
 final class Unpacking {
 
-  /** Beside a volume's files: what is still to be moved there. It stays when empty, so that a volume is filled only once. */
+  /** Staging directory next to the volume's data. Kept when empty, so that a volume is populated only once. */
   private static final String FIRST_CONTENT = "swarmd-first-content";
 
   private Unpacking() {}
@@ -52,9 +52,9 @@ final class Unpacking {
   }
 
   /**
-   * Gives an empty volume its first content. After a crash, the next call goes on.
+   * Populates an empty volume. After a crash, the next call resumes.
    *
-   * @param data the folder in which the Engine keeps the volume's files
+   * @param data the Engine's data directory for the volume
    */
   static void fillVolume(PackedFile folder, Path data) throws IOException {
     Path first = data.resolveSibling(FIRST_CONTENT);
@@ -83,10 +83,10 @@ final class Unpacking {
     }
   }
 
-  /** Follows no link. */
+  /** Does not follow symlinks. */
   static void deleteTree(Path path) throws IOException {
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-      // An agent that is not root needs this for a folder that was packed as read-only.
+      // An agent that is not root needs this for a directory that was packed as read-only.
       Files.setAttribute(path, "unix:mode", 0700);
       for (Path inner : list(path, Integer.MAX_VALUE)) {
         deleteTree(inner);

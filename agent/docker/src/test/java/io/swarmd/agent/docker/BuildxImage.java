@@ -12,7 +12,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Makes an image what {@code docker buildx} makes: a list of one platform and a statement about how it was built. */
+/** Converts an image to {@code docker buildx} format: an index with one platform and a build attestation. */
 final class BuildxImage {
 
   private static final ObjectMapper JSON = new ObjectMapper();

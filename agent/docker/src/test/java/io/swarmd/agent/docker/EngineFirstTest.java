@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** An Engine that starts before its network plugin, and a node that starts before its Engine answers. */
+/** An Engine that starts before its network plugin, and a node that starts before its Engine responds. */
 @Tag("soak")
 @Timeout(300)
 class EngineFirstTest extends NetworkedEngine {
@@ -46,7 +46,7 @@ class EngineFirstTest extends NetworkedEngine {
     engine.docker("rm", "-f", "always", "once").orFail();
   }
 
-  /** A stopped process accepts connections and does not answer, like an Engine that is still starting. */
+  /** A stopped process accepts connections but does not respond, like a starting Engine. */
   private static void signal(String name) {
     machine.run("bash", "-c", "kill -" + name + " $(cat " + folder.path().resolve("engine/pid") + ")").orFail();
   }

@@ -48,7 +48,7 @@ final class ImageNodes implements ClusterImages, AutoCloseable {
   final List<FindImageRequest> asked = new CopyOnWriteArrayList<>();
   final List<ReadImageRequest> reads = new CopyOnWriteArrayList<>();
   final AtomicLong sent = new AtomicLong();
-  /** Those that are asked for images, in this order. */
+  /** The source nodes, in query order. */
   volatile List<String> sources = List.of();
   volatile Optional<FindImageResponse> answer = Optional.empty();
 
@@ -160,7 +160,7 @@ final class ImageNodes implements ClusterImages, AutoCloseable {
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
       output.write(bytes, offset, length);
-      // Wakes the reader, which else looks once a second.
+      // Wakes the reader, which otherwise polls once a second.
       output.flush();
       sent.addAndGet(length);
     }

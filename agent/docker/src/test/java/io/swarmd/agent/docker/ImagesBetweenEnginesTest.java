@@ -172,7 +172,7 @@ class ImagesBetweenEnginesTest {
     assertThat(nodes.sent.get() - first).as("changed layers only").isBetween((long) BIG / 10, (long) BIG / 2);
   }
 
-  /** Runs an image, and returns the name that its container was made by. */
+  /** Runs an image and returns the image name its container was created with. */
   private String runAs(String node, String image, ImageDescription expected) {
     Task.Builder task = run(node, image);
     nodes.nodes.get(node).await(task, TaskState.RUNNING);
@@ -198,13 +198,13 @@ class ImagesBetweenEnginesTest {
     ImageDescription next = nodes.describe("a", build("a", "shop:1", "shop:1", 10), false);
     assertThat(runAs("b", "shop:1@" + next.getDigest(), next)).as("as its source calls it").isEqualTo("shop:1");
     assertThat(runAs("a", "shop:1@" + old.getDigest(), old)).isEqualTo("shop:" + ownTag);
-    // The leader remembers what the tag meant for a service, and what the source said then.
+    // The leader caches the tag's resolution for a service, with the source's description at that time.
     nodes.answer = Optional.of(FindImageResponse.newBuilder().setSource(ImageSource.newBuilder().setImage(old)).build());
     assertThat(runAs("b", "shop:1", old)).isEqualTo("shop:" + ownTag);
     assertThat(List.of("a", "b")).allMatch(node -> nodes.describe(node, "shop:1", true).getId().equals(next.getId()));
   }
 
-  /** Nodes that ask together form a chain, and each may hear of its source before that one has heard of its own. */
+  /** Concurrent requesters form a chain, and a node may learn its source before that source learns its own. */
   @Test
   void aNodeServesAReaderThatCameBeforeItBeganToReceive() throws Exception {
     EngineImage.importInto(ENGINES.get("a"));
@@ -292,7 +292,7 @@ class ImagesBetweenEnginesTest {
 
       @Override
       public void close() {
-        // Its reader hears nothing more.
+        // Its reader receives no more data.
       }
     });
     nodes.sources = List.of("a");

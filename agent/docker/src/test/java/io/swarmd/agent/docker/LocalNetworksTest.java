@@ -31,7 +31,7 @@ class LocalNetworksTest {
       + "\"IPAM\":{\"Config\":[{\"Subnet\":\"192.0.2.0/24\"}]},\"Options\":{\"parent\":\"eth0\"}}";
 
   private HttpServer played;
-  /** The last network that was to be created. */
+  /** The last network create request. */
   private volatile String asked = "";
   private Engine engine;
 

@@ -171,7 +171,7 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
     return ENGINES.get(node).machine().run("bash", "-ec", "cd " + volumes(node).resolve(volume) + "/_data\n" + lines).orFail();
   }
 
-  /** The Engine makes the first three files for every container that mounts a volume at /etc. */
+  /** The Engine creates the first three files for every container that mounts a volume at /etc. */
   private String filled(String node) {
     ENGINES.get(node).docker("volume", "create", "--label", "owner=us", volume).orFail();
     return in(node, "touch hosts hostname resolv.conf\n" + FILL + "\n" + LIST);

@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Without a time limit, an Engine would wait for a network forever and block the container. */
+/** Without a timeout, an Engine would wait for a network forever and block the container. */
 @Tag("soak")
 class StuckNetworkTest extends NetworkedEngine {
 

@@ -18,7 +18,7 @@ public final class Broadcasts {
   private static final int MOST = 1024;
   private static final int TIMES = 4;
 
-  /** A message that has to be sent more often. */
+  /** A message with retransmissions left. */
   private record Waiting(String subject, byte[] message, int sent, long number) {}
 
   private final TreeSet<Waiting> queue = new TreeSet<>(

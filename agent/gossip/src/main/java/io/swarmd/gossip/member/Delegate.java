@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import io.swarmd.gossip.wire.Address;
 import java.util.Optional;
 
-/** The callbacks of the layer above the membership protocol. Its messages travel with those of the protocol. */
+/** Callbacks of the layer above the membership protocol. Its messages are piggybacked on the protocol's. */
 public interface Delegate {
 
   /** A member has joined, or is back. */
   void joined(String name, Address address);
 
-  /** A member does not answer any more. */
+  /** A member stopped responding. */
   void failed(String name);
 
   /** A member has left, or another has replaced it. */

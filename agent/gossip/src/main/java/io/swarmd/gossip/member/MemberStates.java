@@ -96,7 +96,7 @@ final class MemberStates {
     }
   }
 
-  /** Marks a member as left. After a restart a program has a new name, so the old one never answers again. */
+  /** Marks a member as left. A restarted process has a new name, so the old one never responds again. */
   void replaced(Contact former) {
     if (roster.find(former.name()).filter(Contact::present).isPresent()) {
       end(former.name());

@@ -32,8 +32,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The membership protocol: answers other members, checks whether they are alive, and gossips changes. All methods must be
- * called on the event loop.
+ * The membership protocol: responds to other members, probes them, and gossips changes. All methods must be called on the event
+ * loop.
  */
 public final class Membership {
 
@@ -152,7 +152,7 @@ public final class Membership {
     send(question.targetAddress(), new Ping(number, question.target(), ownState.name(), Optional.of(ownState.address())));
   }
 
-  /** Handles a message received by TCP. Returns the answer for the same connection. */
+  /** Handles a TCP message. Returns the response for the same connection. */
   public Optional<Message> answer(Message message) {
     return switch (message) {
       case Ping ping when ping.target().equals(ownState.name()) -> Optional.of(new Ack(ping.number()));
@@ -202,7 +202,7 @@ public final class Membership {
     static final Duration TIMEOUT = Duration.ofMillis(500);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final int HELPERS = 3;
-    /** If the timeout fires later than this, this program was delayed, and the missing answer does not count. */
+    /** If the timeout fires later than this, this process was stalled, and the missing ack is ignored. */
     private static final Duration MAX_TIMER_DELAY = Duration.ofMillis(250);
 
     private final Environment environment;
@@ -236,7 +236,7 @@ public final class Membership {
           () -> memberStates.suspect(new Suspect(contact.name(), contact.incarnation(), ownState.name()))));
     }
 
-    /** @param silent runs if the member does not answer in any way */
+    /** @param silent runs if all probes fail */
     void ask(Contact contact, Runnable silent) {
       byte[] ping = MessageWriter.datagram(ping(expect(() -> askOthers(contact, silent)), contact));
       if (contact.health() == Health.SUSPECT) {
@@ -276,8 +276,8 @@ public final class Membership {
   }
 
   /**
-   * Joins the members at the given addresses, and joins them again when they are lost. Those that do not answer are tried less
-   * and less often. Only a few are contacted at a time, because they report the others.
+   * Joins the members at the given addresses and rejoins lost ones, with backoff. Only a few are contacted at a time, because
+   * they report the others.
    */
   private static final class Joins {
 

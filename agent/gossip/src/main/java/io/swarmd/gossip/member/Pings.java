@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Pings that wait for an answer. */
+/** Pings awaiting an ack. */
 final class Pings {
 
   /** A ping with its timeout. */
@@ -26,7 +26,7 @@ final class Pings {
   /**
    * Returns the sequence number for a new ping.
    *
-   * @param outcome called once with whether the answer came in time
+   * @param outcome called once with whether the ack arrived in time
    */
   long expect(Duration timeout, Consumer<Boolean> outcome) {
     last = last + 1 & NUMBERS;

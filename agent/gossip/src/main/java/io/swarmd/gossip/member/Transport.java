@@ -10,7 +10,7 @@ public interface Transport {
   /** Sends a datagram by UDP, without confirmation. */
   void send(Address to, byte[] datagram);
 
-  /** Opens a TCP connection, sends the question and completes with the answer, or fails. */
+  /** Sends a request over a new TCP connection. Completes with the response, or fails. */
   CompletableFuture<Message> ask(Address to, Message question);
 
   /** Opens a TCP connection and sends the message. Completes when it is sent, or fails. */

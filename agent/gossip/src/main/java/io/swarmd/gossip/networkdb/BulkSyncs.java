@@ -83,7 +83,7 @@ final class BulkSyncs {
     return sent;
   }
 
-  /** Only the last part requests an answer, which then confirms that all parts have arrived. */
+  /** Only the last part requests a response, which confirms that all parts arrived. */
   private List<ByteString> messages(List<String> networks, List<ByteString> events, boolean question) {
     List<ByteString> messages = new ArrayList<>();
     int from = 0;

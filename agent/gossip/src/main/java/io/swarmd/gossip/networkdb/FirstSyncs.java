@@ -17,23 +17,23 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Exchanges all rows once with each new member, one at a time. Nothing is announced in a network before the first member has
- * answered, because the Lamport clock would be behind (docs/reference/gossip.md, 3.4).
+ * Exchanges all rows once with each new member, one at a time. Nothing is announced in a network before the first response,
+ * because the Lamport clock would be behind (docs/reference/gossip.md, 3.4).
  */
 final class FirstSyncs {
 
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(3);
-  /** The time one member has to answer. It does not answer if it does not know this member yet. */
+  /** A member does not respond if it does not know this one yet. */
   private static final Duration ANSWER = Duration.ofMillis(500);
   /** How long to wait for further new members before the first exchange. */
   private static final Duration COLLECT_TIME = Duration.ofSeconds(1);
   /**
-   * A member that joins a network asks all others itself, one at a time. If an Engine is asked while it waits for an answer of
-   * the same member, it misses the answer, and its container starts half a minute later.
+   * A joining member syncs with all others itself, one at a time. An Engine that gets a request while awaiting the same member's
+   * response misses that response, and its container starts half a minute late.
    */
   private static final Duration FOR_NEWCOMERS = Duration.ofSeconds(15);
 
-  /** After joining a network, only this many members are asked. Each has all rows except the latest. */
+  /** How many members to sync with after joining a network. Each has all rows except the latest. */
   private static final int FIRST_ASKED = 5;
 
   private final EventLoop loop;
@@ -126,7 +126,7 @@ final class FirstSyncs {
     }
   }
 
-  /** Asks the next member, and each only once. If it does not answer, the regular exchange every 30 seconds reaches it. */
+  /** Syncs with the next member, once each. The periodic 30-second sync covers those that do not respond. */
   private void next() {
     pause.ifPresent(Timer::cancel);
     pause = Optional.empty();

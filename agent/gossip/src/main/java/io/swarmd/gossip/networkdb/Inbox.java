@@ -155,7 +155,7 @@ final class Inbox {
     }
   }
 
-  /** Answers at once, because containers may wait for it. */
+  /** Responds at once, because containers may be waiting. */
   private void bulkSync(BulkSyncMessage sync) {
     String member = sync.getNodeName();
     view.tableClock().see(sync.getLTime());

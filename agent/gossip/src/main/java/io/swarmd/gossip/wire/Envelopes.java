@@ -245,7 +245,7 @@ public final class Envelopes {
       this.text = new byte[Math.min(most, 4 * in.length)];
     }
 
-    /** @param most maximum size of the output; larger data is refused before it is written */
+    /** @param most maximum output size; larger data is rejected before it is written */
     static byte[] expand(byte[] compressed, int most) throws Malformed {
       return new Lzw(compressed, most).expand();
     }

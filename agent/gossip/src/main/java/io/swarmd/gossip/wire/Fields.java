@@ -44,7 +44,7 @@ record Fields(Map<String, Object> byName) {
     return (int) value;
   }
 
-  /** Refuses a field of the wrong type. */
+  /** Rejects a field of the wrong type. */
   @SuppressWarnings("unchecked")
   private <T> T get(String name, T otherwise) throws Malformed {
     Object value = byName.getOrDefault(name, otherwise);

@@ -4,35 +4,35 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 
-/** The messages of the membership protocol (docs/reference/gossip.md, 2.3). Sequence numbers match answers to questions. */
+/** The messages of the membership protocol (docs/reference/gossip.md, 2.3). Sequence numbers match responses to requests. */
 public sealed interface Message {
 
   /**
    * Checks whether a member is alive.
    *
-   * @param target its name; other members at its address do not answer
-   * @param source where to send the answer; empty for the sender's address
+   * @param target its name; other members at its address ignore the ping
+   * @param source where to send the ack; empty for the sender's address
    */
   record Ping(long number, String target, String sourceName, Optional<Address> source) implements Message {}
 
   /**
-   * Asks for a ping of another member.
+   * Requests a ping of another member.
    *
-   * @param nack whether to send a NACK if that member does not answer
+   * @param nack whether to send a NACK if that member does not respond
    */
   record IndirectPing(long number, String target, Address targetAddress, boolean nack, String sourceName,
       Optional<Address> source) implements Message {}
 
-  /** The answer to a ping. */
+  /** The response to a ping. */
   record Ack(long number) implements Message {}
 
-  /** The target of an indirect ping did not answer. */
+  /** The target of an indirect ping did not respond. */
   record Nack(long number) implements Message {}
 
   /** The address of a live member. Only the member itself raises its incarnation; the highest is the latest. */
   record Alive(String name, Address address, long incarnation, ByteString meta, ByteString versions) implements Message {}
 
-  /** A member did not answer another one. */
+  /** A member failed another member's probe. */
   record Suspect(String name, long incarnation, String from) implements Message {}
 
   /** A member failed. If it is the sender itself, it left. */
@@ -47,7 +47,7 @@ public sealed interface Message {
   record User(ByteString content) implements Message {}
 
   /**
-   * The full state of a member, by TCP. The other answers with its own.
+   * A member's full state, over TCP. The receiver responds with its own.
    *
    * @param join whether the members are joining each other
    * @param networks the members of each network

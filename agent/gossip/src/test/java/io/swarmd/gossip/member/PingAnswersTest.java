@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The answers of a member to pings. */
+/** A member's responses to pings. */
 class PingAnswersTest {
 
   private static final String ME = "swarmd-1";

@@ -140,7 +140,7 @@ class NetworkStateTest {
     lan.until(SOON, () -> rows(newcomer).size() == 2000);
   }
 
-  /** If an Engine is asked while it asks the same member, it waits for half a minute. */
+  /** An Engine stalls for half a minute if it gets a sync request from the member it is syncing with. */
   @Test
   void aMemberThatJoinsANetworkIsNotAskedMeanwhile() {
     manager.announce(NETWORK, tasks(3));

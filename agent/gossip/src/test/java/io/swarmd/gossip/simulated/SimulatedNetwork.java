@@ -158,7 +158,7 @@ final class SimulatedNetwork {
     }
   }
 
-  /** @param answer receives the answer, or null for messages without one */
+  /** @param answer receives the response, or null for one-way messages */
   private <T> CompletableFuture<T> connect(SimulatedMember from, Address to, Message message,
       java.util.function.Function<Optional<Message>, Optional<T>> answer) {
     CompletableFuture<T> outcome = new CompletableFuture<>();

@@ -31,8 +31,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Runs doors as processes, also beside an Engine, and leaves all other tasks to another executor. A door outlives the daemon as
- * any process does.
+ * Runs proxies as processes, even on nodes with an Engine, and delegates all other tasks. Like any process, a proxy outlives the
+ * daemon.
  */
 public final class DoorExecutor implements TaskExecutor {
 
@@ -44,10 +44,10 @@ public final class DoorExecutor implements TaskExecutor {
   private final TaskExecutor others;
   private final NodeNetworks networks;
   private final Path records;
-  /** Opened for the first door. */
+  /** Opened for the first proxy. */
   private Optional<ProcessExecutor> processes = Optional.empty();
 
-  /** @param records a directory for the doors' processes alone */
+  /** @param records a directory for the proxies' processes alone */
   public DoorExecutor(TaskExecutor others, NodeNetworks networks, Path records) {
     this.others = others;
     this.networks = networks;
@@ -78,8 +78,8 @@ public final class DoorExecutor implements TaskExecutor {
   }
 
   /**
-   * HAProxy is quiet, as it would print a line for each backend when it stops. It then closes its output, so it logs to a copy.
-   * The door joins its other networks later.
+   * HAProxy runs in quiet mode, or it would print a line per backend on exit. That closes stdout, so it logs to a duplicate. The
+   * proxy joins its other networks later.
    */
   private static Task asProcess(Task task, DoorFiles files) {
     Task.Builder process = task.toBuilder().clearLogDriver().clearNetworks().addAllNetworks(
@@ -118,7 +118,7 @@ public final class DoorExecutor implements TaskExecutor {
     others.close();
   }
 
-  /** A door has started when it has all routes, so it gets no connection before. */
+  /** A proxy has started when it has all routes, so it gets no connection before. */
   private final class DoorController extends ForwardingController {
     private final Supplier<TaskController> hurried;
     private final DoorFiles files;
@@ -145,7 +145,7 @@ public final class DoorExecutor implements TaskExecutor {
       return written().thenCompose(_ -> controller.prepare());
     }
 
-    /** The task waits for a missing HAProxy, and goes on once that is installed. */
+    /** If HAProxy is missing, the task waits until it is installed. */
     private CompletableFuture<Void> written() {
       return CompletableFuture.runAsync(() -> {
         Matcher version = VERSION.matcher(program().flatMap(path -> ProgramOutput.of(List.of(path.toString(), "-v"))).orElse(""));
@@ -187,7 +187,7 @@ public final class DoorExecutor implements TaskExecutor {
       return ended;
     }
 
-    /** A door that stops with its node must not hold that up for an hour. */
+    /** A proxy must not delay its node's shutdown by an hour. */
     @Override
     public CompletableFuture<Void> shutdown() {
       feeder.close();

@@ -25,18 +25,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one door in line with its task and the managers' messages, on a thread of its own. Until a manager has sent the routes,
- * it leaves the door as an earlier daemon did. Thread-safe.
+ * Syncs one proxy with its task and the managers' messages, on its own thread. Until a manager sends the routes, the earlier
+ * daemon's configuration stays. Thread-safe.
  */
 final class DoorFeeder {
 
   private static final Logger log = LoggerFactory.getLogger(DoorFeeder.class);
-  /** While HAProxy starts or a task drains. A WebSocket may hold a drain for long, so the pause grows. */
+  /** The poll interval while HAProxy starts or a task drains. It grows, as a WebSocket may prolong a drain. */
   private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
   private static final Duration LAST_PAUSE = Duration.ofSeconds(1);
   /** After this time the kernel and HAProxy are read again. */
   private static final Duration COMPARE = Duration.ofMinutes(1);
-  /** One network that a new door cannot join must not keep it from serving the others. */
+  /** One network that a new proxy cannot join must not keep it from serving the others. */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final int CLASSES = 5;
 
@@ -51,7 +51,7 @@ final class DoorFeeder {
   private volatile boolean closed;
   private boolean started;
 
-  // Only for the thread.
+  // Confined to the thread.
   private Optional<Haproxy> haproxy = Optional.empty();
   private Optional<Task> connected = Optional.empty();
   private Map<String, String> networkProblems = Map.of();
@@ -67,7 +67,7 @@ final class DoorFeeder {
     this.socket = new HaproxySocket(directory.resolve("api.sock"));
   }
 
-  /** Starts it, unless that was done. The result completes when the door has all routes. */
+  /** Starts it, unless that was done. The result completes when the proxy has all routes. */
   synchronized CompletableFuture<Void> start() {
     if (!started) {
       started = true;
@@ -136,7 +136,7 @@ final class DoorFeeder {
       if (isLate || hasAll(known, joined)) {
         filled.complete(null);
       }
-      // A network may be refused for a moment, as while the one that had its VXLAN id is still here.
+      // Joining may fail briefly, for example while an old network still has the VXLAN id.
       connected = connected.filter(_ -> joined.size() == networkProblems.size());
       return settled && filled.isDone() && connected.isPresent();
     } catch (IOException | RuntimeException failure) {
@@ -148,7 +148,7 @@ final class DoorFeeder {
     }
   }
 
-  /** Other nodes get the door's address in a network with the same message as this one. */
+  /** Other nodes get the proxy's address in a network with the same message as this one. */
   private boolean hasAll(ClusterNetworks known, Set<String> joined) {
     return known.door().routes().values().stream().flatMap(route -> route.getNetworkIdsList().stream())
         .allMatch(id -> joined.contains(id) && known.members(id).endpoints().containsKey(task.getId()));
@@ -168,7 +168,7 @@ final class DoorFeeder {
     return all;
   }
 
-  /** Asks HAProxy, and blocks meanwhile. Empty if it does not answer. */
+  /** Queries HAProxy; blocks. Empty if it does not respond. */
   Optional<DoorCounters> counters() {
     DoorCounters.Builder counters = DoorCounters.newBuilder();
     try {
@@ -206,7 +206,7 @@ final class DoorFeeder {
     if (server.equals("BACKEND")) {
       counters.addRoutes(route.toBuilder().addAllAnswers(answers).setResponseMillis((int) number(row, "rtime")));
     } else if (!server.equals(Haproxy.WAITING_SERVER)) {
-      // A task that breaks off or takes no connection has given no status, and has failed all the same.
+      // Aborted responses and failed connections have no status but count as failures.
       long broken = number(row, "eresp") + number(row, "econ") + number(row, "wredis");
       if (row.get("status").startsWith("DOWN") && answers.stream().allMatch(count -> count == 0)) {
         // It gets no more requests that could fail, so each second counts as one.

@@ -12,7 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The folder with the settings and the socket of one door. No key is ever written there. */
+/** The directory with the settings and the socket of one proxy. No key is ever written there. */
 public record DoorFiles(Path directory) {
 
   public Path settings() {

@@ -16,14 +16,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What a door should hold, by what the managers have sent. Pure.
+ * A proxy's desired state, from the managers' messages. Pure.
  *
- * @param servers by the name of a route, the tasks that take its requests
- * @param lost ids of tasks on lost nodes, which will never answer
+ * @param servers the serving tasks by route name
+ * @param lost ids of tasks on lost nodes, which will never respond
  */
 record DoorPlan(DoorTable table, Map<String, Set<Server>> servers, Set<String> lost) {
 
-  /** A task, as HAProxy knows it. All of it is in its name, so that a changed one is another. */
+  /** A task as an HAProxy server. The name encodes all fields, so any change yields a new server. */
   record Server(String taskId, String address, int port, boolean h2c) {
 
     String name() {
@@ -35,7 +35,7 @@ record DoorPlan(DoorTable table, Map<String, Set<Server>> servers, Set<String> l
     }
   }
 
-  /** @param joined ids of the networks that the door is in */
+  /** @param joined ids of the networks that the proxy is in */
   static DoorPlan of(ClusterNetworks state, Set<String> joined) {
     Map<String, Map<String, List<NetworkEndpoint>>> byNetwork = new HashMap<>();
     Set<String> lost = new HashSet<>();

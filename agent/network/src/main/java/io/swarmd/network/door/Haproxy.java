@@ -16,22 +16,22 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * What a running HAProxy holds. It is read once, also from a door that an earlier daemon filled; after that only differences are
- * written. After an {@link IOException} it has to be read again. Methods block. Not thread-safe.
+ * The state of a running HAProxy. It is read once, even if an earlier daemon configured it; then only differences are written. It
+ * must be read again after an {@link IOException}. Methods block. Not thread-safe.
  */
 final class Haproxy {
 
-  /** In each backend, for the time without tasks. */
+  /** The placeholder server of each backend, used while it has no tasks. */
   static final String WAITING_SERVER = "wait";
 
   /**
-   * A task that refuses a connection is out of use until its port is open. Without this, HAProxy goes from one such task to the
-   * next without a pause, and uses up a request's retries at once. A task that takes connections is checked only once an hour.
+   * Marks a task down from a refused connection until its port opens. Otherwise HAProxy would try such tasks back to back and
+   * exhaust a request's retries at once. A task that accepts connections is checked only once an hour.
    */
   private static final String WHILE_REFUSING =
       " observe layer4 error-limit 1 on-error mark-down check inter 1h fastinter 200ms downinter 200ms rise 1 fall 1";
 
-  /** Ends the key of the option that holds the digest of a host's certificate, which HAProxy cannot return. */
+  /** Key suffix of the option that stores the digest of a host's certificate, which HAProxy cannot return. */
   private static final String DIGEST = ".pem";
 
   private final HaproxySocket socket;
@@ -41,7 +41,7 @@ final class Haproxy {
   private final Entries proxies;
   /** By backend and name: whether the server takes requests. Others are deleted once they have no connection. */
   private final Map<String, Map<String, Boolean>> servers = new HashMap<>();
-  /** By host: the certificate that HAProxy has, or has refused. Digests are computed only for others. */
+  /** The certificate that HAProxy accepted or rejected, by host. Digests are computed only for others. */
   private final Map<String, DoorCertificate> offered = new HashMap<>();
   private final Map<String, String> refused = new HashMap<>();
   private int lastBackend;
@@ -100,7 +100,7 @@ final class Haproxy {
         .collect(Collectors.toMap(entry -> entry.getKey().substring(0, entry.getKey().length() - 1), Map.Entry::getValue));
   }
 
-  /** Why HAProxy does not take the certificates of some hosts. */
+  /** HAProxy's reasons for rejecting certificates, by host. */
   Map<String, String> refusedCertificates() {
     return Map.copyOf(refused);
   }
@@ -182,7 +182,7 @@ final class Haproxy {
     return names;
   }
 
-  /** Takes other servers out of use, and deletes those without connections. Returns whether all are gone. */
+  /** Drains all other servers and deletes those without connections. Returns whether all are deleted. */
   private boolean drain(Map<String, Set<String>> serving, Set<String> lost) throws IOException {
     boolean allGone = true;
     for (Map.Entry<String, Map<String, Boolean>> backend : servers.entrySet()) {

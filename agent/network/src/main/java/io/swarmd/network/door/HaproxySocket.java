@@ -21,7 +21,7 @@ record HaproxySocket(Path path) {
   private static final int SILENCE_MILLIS = 5000;
   private static final int PART_BYTES = 16 << 10;
 
-  /** HAProxy has answered a command with an error. The message has nothing of the command, which may hold a key. */
+  /** HAProxy rejected a command. The message omits the command, which may contain a key. */
   static final class Refusal extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -30,7 +30,7 @@ record HaproxySocket(Path path) {
     }
   }
 
-  /** Returns the answer without the space around it. */
+  /** Returns the trimmed response. */
   String ask(String command) throws IOException {
     ByteBuffer request = ByteBuffer.wrap((command + "\n").getBytes(StandardCharsets.US_ASCII));
     ByteArrayOutputStream answer = new ByteArrayOutputStream();
@@ -57,7 +57,7 @@ record HaproxySocket(Path path) {
     }
   }
 
-  /** For commands that answer nothing if they succeed. */
+  /** For commands with an empty response on success. */
   void run(String command) throws IOException {
     String answer = ask(command);
     if (!answer.isEmpty()) {
@@ -65,7 +65,7 @@ record HaproxySocket(Path path) {
     }
   }
 
-  /** @param success a part of the answer if the command succeeds */
+  /** @param success a substring of a successful response */
   void run(String command, String success) throws IOException {
     String answer = ask(command);
     if (!answer.contains(success)) {
@@ -73,7 +73,7 @@ record HaproxySocket(Path path) {
     }
   }
 
-  /** The rows of a table, each by the names of its columns. These stand in a line that begins with {@code #}. */
+  /** Returns table rows keyed by column name. The header line starts with {@code #}. */
   List<Map<String, String>> table(String command, String separator) throws IOException {
     List<Map<String, String>> rows = new ArrayList<>();
     String[] names = {};

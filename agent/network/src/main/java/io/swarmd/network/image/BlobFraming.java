@@ -38,14 +38,14 @@ final class BlobFraming {
       }
     }
 
-    /** Says that the blob is complete. */
+    /** Marks the blob as complete. */
     void end() throws IOException {
       connection.writeInt(0);
       connection.flush();
     }
   }
 
-  /** Fails where a blob breaks off. */
+  /** Fails if the blob is truncated. */
   static final class Input extends InputStream {
 
     private final DataInputStream connection;
@@ -53,7 +53,7 @@ final class BlobFraming {
     private int left;
     private boolean over;
 
-    /** @param whole closed with this stream, without a word to the other node */
+    /** @param whole closed with this stream, without notifying the peer */
     Input(InputStream connection, Closeable whole) {
       this.connection = new DataInputStream(connection);
       this.whole = whole;

@@ -55,12 +55,12 @@ public final class DirectImages {
     this.identity = identity;
   }
 
-  /** Reads from other nodes directly where it can, and else as given. */
+  /** Reads directly from other nodes if possible, otherwise through the managers. */
   public ClusterImages reading(ClusterImages throughManagers) {
     return new DirectReader(sockets, identity, throughManagers);
   }
 
-  /** Answers managers as given, and gives nodes for which there is a permit what they ask for. */
+  /** Delegates the managers' requests, and serves nodes that have a permit. */
   public OfferedImages offering(OfferedImages images) {
     return (call, answer) -> {
       if (call.hasRead()) {
@@ -74,8 +74,8 @@ public final class DirectImages {
   }
 
   /**
-   * Managers carry few images at a time. If they carried one that is still coming, perhaps through managers itself, each could
-   * wait for the other.
+   * Managers relay only a few images at a time. Relaying one that is still downloading, perhaps through managers too, could
+   * deadlock.
    */
   private static void requireWhole(OfferedImages images, String digest) throws IOException {
     ByteArrayOutputStream described = new ByteArrayOutputStream();
@@ -143,7 +143,7 @@ public final class DirectImages {
       require(reader, wanted).answer(ImageCall.newBuilder().setRead(wanted).build(), answer);
       answer.end();
     } catch (IOException | RuntimeException failure) {
-      // The other node goes on through a manager, and hears the reason there.
+      // The peer falls back to a manager and gets the error there.
       log.debug("image transfer to another node failed: {}", failure.getMessage());
     } finally {
       room.release();

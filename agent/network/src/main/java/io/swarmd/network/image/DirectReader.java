@@ -26,7 +26,7 @@ final class DirectReader implements ClusterImages {
   private static final Logger log = LoggerFactory.getLogger(DirectReader.class);
 
   private static final int CONNECT_MILLIS = 2_000;
-  /** The connection shows that there is a way. A node that is busy with images answers late. */
+  /** Longer, as the connection proves reachability, and a node busy with images responds slowly. */
   private static final int HANDSHAKE_MILLIS = 10_000;
   /** A node that has the image may have to save it first. One that is gone is noticed by {@link #PROBE_SECONDS}. */
   private static final int SILENCE_MILLIS = 120_000;
@@ -104,12 +104,12 @@ final class DirectReader implements ClusterImages {
     }
   }
 
-  /** A blob of an image that goes on by another way when one breaks off. */
+  /** A blob stream that resumes over another path after a failure. */
   private final class Continued extends InputStream {
 
     private final ReadImageRequest request;
     private long taken;
-    /** How much had come when the current way was opened. */
+    /** Bytes read when the current stream was opened. */
     private long takenBefore;
     private boolean isDirect;
     private InputStream way;

@@ -9,9 +9,9 @@ import java.nio.channels.SocketChannel;
 public interface NodeSockets {
 
   /**
-   * Lets this node and another reach each other, once the other was told the same.
+   * Makes this node and another reachable to each other, once both have called this.
    *
-   * @throws IOException with the reason if this node reaches none
+   * @throws IOException if this node cannot reach any
    */
   void reach(NetworkNode other) throws IOException;
 

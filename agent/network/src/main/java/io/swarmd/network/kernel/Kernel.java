@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The network namespaces of this machine. Calls take milliseconds and are thread-safe. Refusals of the kernel are thrown as
- * {@link KernelRefusal}.
+ * The network namespaces of this machine. Calls take milliseconds and are thread-safe. Kernel errors are thrown as {@link
+ * KernelRefusal}.
  */
 public interface Kernel {
 

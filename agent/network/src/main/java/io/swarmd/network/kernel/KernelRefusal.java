@@ -1,6 +1,6 @@
 package io.swarmd.network.kernel;
 
-/** The kernel refused a request, or this process lacks permission. The message names the request and the reason. */
+/** The kernel rejected a request, or this process lacks permission. The message names the request and the reason. */
 public class KernelRefusal extends RuntimeException {
 
   /** The kernel's error number, such as EEXIST, or zero. */

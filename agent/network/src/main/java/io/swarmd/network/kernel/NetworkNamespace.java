@@ -26,7 +26,7 @@ public interface NetworkNamespace extends AutoCloseable {
     void close();
   }
 
-  /** A subscription to reports of the kernel. */
+  /** A subscription to kernel notifications. */
   interface Watch extends AutoCloseable {
     @Override
     void close();
@@ -48,10 +48,10 @@ public interface NetworkNamespace extends AutoCloseable {
   Set<Link> links();
 
   /**
-   * Removes objects, then puts others, in this order. Removing a missing object and putting an existing one are no errors.
-   * Putting an object replaces one with the same key and other values.
+   * Removes objects, then puts others, in this order. Removing a missing object or putting an existing one is not an error.
+   * Putting an object replaces one with the same key.
    *
-   * @throws KernelRefusal for the first refused object, after all others are done
+   * @throws KernelRefusal for the first rejected object, after all others are done
    */
   void change(List<? extends KernelObject> removed, List<? extends KernelObject> put);
 
@@ -82,7 +82,7 @@ public interface NetworkNamespace extends AutoCloseable {
    */
   void reflect(String bridgePort);
 
-  /** Stops the bridge from sending frames from this port to others for which the same was said. */
+  /** Stops the bridge from forwarding frames from this port to other isolated ports. */
   void isolate(String bridgePort);
 
   /**

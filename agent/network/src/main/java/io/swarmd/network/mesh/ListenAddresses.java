@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The addresses of this node on which a published port answers.
+ * The addresses of this node on which a published port listens.
  *
  * @param addresses empty for all addresses; {@code 0.0.0.0} and {@code ::} mean all addresses of their family
  */
@@ -32,7 +32,7 @@ record ListenAddresses(Set<IpAddress> addresses) {
     return of(HostAddresses.of(service, port));
   }
 
-  /** Returns the rule that skips clients of other addresses, or empty when all addresses of the family answer. */
+  /** Returns the rule that skips clients of other addresses, or empty if the whole family is served. */
   Optional<String> guard(Family family) {
     Set<IpAddress> allowed = addresses.stream().filter(family::has).collect(Collectors.toCollection(TreeSet::new));
     if (addresses.isEmpty() || allowed.contains(family.any())) {
@@ -45,7 +45,7 @@ record ListenAddresses(Set<IpAddress> addresses) {
         .collect(Collectors.joining(", ", family.table() + " daddr != { ", " } return")));
   }
 
-  /** Returns whether clients of {@code ::1} are answered, which {@link LoopbackProxy} does. */
+  /** Returns whether {@link LoopbackProxy} serves clients of {@code ::1}. */
   boolean isLoopback() {
     return addresses.isEmpty() || addresses.contains(LOOPBACK) || addresses.contains(Family.IPV6.any());
   }

@@ -48,7 +48,7 @@ final class MeshRouting {
   /**
    * The result of {@link #apply}.
    *
-   * @param missing what had to be written, in words for the log
+   * @param missing descriptions of the written objects, for the log
    */
   record Applied(Gateways gateways, List<String> missing) {}
 
@@ -77,7 +77,7 @@ final class MeshRouting {
     return new Applied(gateways, missing);
   }
 
-  /** Compares the firewall's rules in the background. Completes with what was missing, in words for the log. */
+  /** Checks the firewall rules in the background. Completes with descriptions of the missing ones, for the log. */
   CompletableFuture<List<String>> repairFirewall() {
     return firewall.repair().thenApply(added -> added ? List.of("the rules in the firewall's forward chain") : List.of());
   }
@@ -143,7 +143,7 @@ final class MeshRouting {
       return added;
     }
 
-    /** Leaves an empty chain, which goes with the Engine's next start. */
+    /** Leaves an empty chain, which the Engine's next start removes. */
     void erase() {
       for (Family family : Family.values()) {
         if (node.listTable(family.table(), TABLE).contains('"' + OURS + '"')) {
@@ -185,11 +185,11 @@ final class MeshRouting {
   }
 
   /**
-   * The routes for answers of this node's tasks, which must return through the node where the connection entered. Each entry node
-   * has its own routing table, selected by a packet mark.
+   * The routes for replies of this node's tasks, which must return through the entry node. Each entry node has its own routing
+   * table, selected by a packet mark.
    *
-   * @param gateways the bridges that lead to tasks. The rules apply only to packets from there and from nodes that a
-   *     connection was forwarded to. Otherwise the packets that carry the answers would be routed back as well
+   * @param gateways the bridges that lead to tasks. The rules apply only to packets from there and from nodes that a connection
+   *     was forwarded to. Otherwise the packets that encapsulate the replies would be routed back as well
    * @param engines whether tasks on Docker Engines must be reachable
    */
   private record EntryRoutes(Optional<IngressPeer> own, Collection<IngressPeer> peers, Set<String> gateways, boolean engines) {

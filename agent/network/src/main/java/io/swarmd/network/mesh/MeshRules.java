@@ -31,7 +31,7 @@ record MeshRules(Family family, Gateways gateways, Collection<IngressPeer> peers
   static final int MARK = 0x5d00_0000;
   private static final String MARK_MASK = "0xffff0000";
 
-  /** Sends answers back the way the connection came. */
+  /** Routes replies back along the connection's path. */
   private static final String BACK = "ct direction reply ct mark & " + MARK_MASK + " == " + MARK + " meta mark set ct mark";
 
   private static final String KEY = "meta l4proto . th dport vmap @";
@@ -46,7 +46,7 @@ record MeshRules(Family family, Gateways gateways, Collection<IngressPeer> peers
     String loopback = family == Family.IPV4 ? "" : "ip6 daddr != ::1 ";
     return Map.of(
         PortRules.REFUSE, Chain.of("meta l4proto tcp reject with tcp reset", "reject"),
-        // Only the original direction: answers to a program that uses the port for outgoing connections must pass.
+        // Only the original direction: replies to a program that uses the port for outgoing connections must pass.
         "c_closed", Chain.at("type filter hook input priority 0", "ct direction original " + KEY + PortRules.CLOSED),
         "c_first", Chain.at("type filter hook prerouting priority -300", first()),
         "c_refusing", Chain.at("type route hook output priority -150", BACK),
@@ -90,7 +90,7 @@ record MeshRules(Family family, Gateways gateways, Collection<IngressPeer> peers
     return mac + " : " + value;
   }
 
-  /** Masquerades connections from this node and its tasks, because other nodes cannot send answers to those addresses. */
+  /** Masquerades connections from this node and its tasks, because other nodes cannot reply to those addresses. */
   private String[] leaving() {
     Stream<String> local = family == Family.IPV4 ? Stream.of("ct status dnat ip saddr 127.0.0.0/8 masquerade") : Stream.of();
     Stream<String> tasks = gateways.subnets(family).stream().map(subnet ->
@@ -102,8 +102,8 @@ record MeshRules(Family family, Gateways gateways, Collection<IngressPeer> peers
   }
 
   /**
-   * Masquerades connections from nodes. Otherwise, a node whose connection is forwarded back to itself would take the client for
-   * itself and keep the answer.
+   * Masquerades connections from nodes. Otherwise, a node whose connection is forwarded back to it would deliver the reply
+   * locally.
    */
   private Stream<String> fromNodes() {
     String callers = nodes.stream().filter(family::has).map(IpAddress::toString).sorted().distinct()
@@ -113,7 +113,7 @@ record MeshRules(Family family, Gateways gateways, Collection<IngressPeer> peers
   }
 
   /**
-   * Masquerades connections to and from Docker Engines: tasks there answer only to nodes, and so do nodes that get connections
+   * Masquerades connections to and from Docker Engines: tasks there reply only to nodes, and so do nodes that get connections
    * from Engines.
    */
   private Stream<String> withEngines() {

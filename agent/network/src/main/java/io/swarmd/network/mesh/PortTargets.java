@@ -30,8 +30,8 @@ record PortTargets(List<Target> local, List<Target> remote, List<Target> kept) {
 
   /**
    * Returns the targets of connections that other nodes forward. Those nodes may learn later than this one that its last task is
-   * about to stop. Until then, their connections are forwarded again. But around a promotion two nodes may each take the other
-   * for the one with the serving tasks. A connection would go back and forth between them for ever, so kept tasks answer it.
+   * about to stop. Until then, their connections are forwarded again. During a promotion, though, two nodes may each assume that
+   * the other has the serving tasks. A connection would loop forever, so the previous version's tasks serve it.
    */
   List<Target> forwarded() {
     return !local.isEmpty() ? local : kept.isEmpty() ? remote : kept;

@@ -81,10 +81,7 @@ record Publication(String ownId, ClusterNetworks state, Collection<LocalTask> ta
         .anyMatch(serviceId::equals);
   }
 
-  /**
-   * Returns the addresses on which the port answers, according to its service or, failing that, to a task that predates an
-   * update.
-   */
+  /** Returns the port's listen addresses, from its service or else from a task that predates an update. */
   ListenAddresses listenAddresses(PortKey key) {
     return Stream.concat(
         Stream.ofNullable(state.ports().get(key)).map(port -> ListenAddresses.of(

@@ -26,7 +26,7 @@ final class Responder {
 
   private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
 
-  /** The most open connections. Further ones are closed, and the client will try again. */
+  /** Further connections are closed, and the client retries. */
   private static final int CONNECTIONS = 64;
 
   private final QueryHandler answering;

@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public record InnerAddress(IpAddress address, MacAddress mac) {
 
-  /** Makes 06:42 of the 02:42 that the MAC addresses of tasks begin with. */
+  /** Turns the 02:42 prefix of task MAC addresses into 06:42. */
   private static final long OTHER_BEGINNING = 0x0400L << 32;
   private static final long HOST_BITS = 0xffff;
 

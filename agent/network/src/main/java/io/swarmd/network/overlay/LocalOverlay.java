@@ -78,7 +78,7 @@ public final class LocalOverlay implements AutoCloseable {
     return settings.mtuOver(uplinks.usual().underlay());
   }
 
-  /** Applies new settings or new ways to other nodes. */
+  /** Applies new settings or uplinks. */
   public void settle(OverlaySettings newSettings, Uplinks newUplinks) {
     if (!newSettings.equals(settings) || !newUplinks.equals(uplinks)) {
       if (newUplinks.usual().namespace() != uplinks.usual().namespace()) {
@@ -150,7 +150,7 @@ public final class LocalOverlay implements AutoCloseable {
     return changes;
   }
 
-  /** Stops frames from other nodes from going on to other nodes: while a task moves, they could go round for ever. */
+  /** Stops forwarding frames between remote nodes: while a task moves, they could loop forever. */
   private void separate() {
     inside.isolate(OverlayState.VXLAN);
     inside.isolate(OverlayState.SITES);

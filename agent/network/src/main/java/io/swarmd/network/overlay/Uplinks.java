@@ -7,7 +7,7 @@ import java.util.Optional;
  * The uplinks through which a network's traffic leaves this node.
  *
  * @param usual the uplink to other nodes
- * @param tunnel the uplink to nodes of other sites; empty if it is the usual one, or if there is none
+ * @param tunnel the uplink to nodes of other sites; empty if it is the primary one, or if there is none
  */
 public record Uplinks(Uplink usual, Optional<Uplink> tunnel) {
 

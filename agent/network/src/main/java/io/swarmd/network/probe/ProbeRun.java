@@ -35,13 +35,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class ProbeRun implements AutoCloseable {
 
-  /** The time for an answer. Kernels may give each host only one such answer per second. */
+  /** Kernels may limit these replies to one per host per second. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-  /**
-   * The pause between two packets. A kernel gives at most 1,000 such answers per second in all, and many nodes may test the same
-   * target.
-   */
+  /** A kernel sends at most 1,000 such replies per second in total, and many nodes may probe the same target. */
   private static final Duration PAUSE = Duration.ofMillis(2);
 
   private static final int MAX_OPEN = 200;
@@ -50,7 +47,7 @@ final class ProbeRun implements AutoCloseable {
   private static final int FIRST_PORT = 61_000;
   private static final int PORTS = 4_000;
 
-  /** For people who see the packet. */
+  /** Identifies the packet in captures. */
   private static final byte[] SMALL = "swarmctl network check".getBytes(StandardCharsets.US_ASCII);
 
   private static final int IPV4_HEADERS = 28;
@@ -167,9 +164,9 @@ final class ProbeRun implements AutoCloseable {
           return;
         }
       } catch (PortUnreachableException answer) {
-        // This is what the packet was sent for.
+        // This is the expected reply.
       } catch (IOException lost) {
-        // Once the kernel has heard that a packet was too large, it sends the next one in pieces.
+        // Once the kernel learns that a packet was too large, it fragments the next one.
         test = test.failed(lost.getMessage());
         proceedNow();
         return;
@@ -204,7 +201,7 @@ final class ProbeRun implements AutoCloseable {
       });
     }
 
-    /** A refused connection is an answer, too. */
+    /** A refused connection also counts as a reply. */
     private void take(Step step) {
       boolean isAnswered;
       try {

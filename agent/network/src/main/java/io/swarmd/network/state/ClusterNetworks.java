@@ -46,7 +46,7 @@ public record ClusterNetworks(
     gossipKeys = List.copyOf(gossipKeys);
   }
 
-  /** Returns the members of a network, or {@code NOBODY} when it is unknown. */
+  /** Returns the members of a network; empty if it is unknown. */
   public NetworkMembers members(String networkId) {
     return networks.getOrDefault(networkId, NetworkMembers.NOBODY);
   }

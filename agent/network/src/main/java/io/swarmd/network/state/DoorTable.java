@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What managers send to a node with a door.
+ * The configuration that managers send to a proxy's node.
  *
  * @param config empty on other nodes
  * @param routes by name

@@ -17,7 +17,7 @@ record LastReport(Path file) {
 
   private static final Logger log = LoggerFactory.getLogger(LastReport.class);
 
-  /** Returns the nodes that did not answer, if the interface is still the same. */
+  /** Returns the unreachable nodes, if the interface is still the same. */
   Set<String> unreachable(PublicKey key) {
     try {
       TunnelReport last =

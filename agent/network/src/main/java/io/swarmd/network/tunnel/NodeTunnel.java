@@ -42,10 +42,10 @@ public final class NodeTunnel implements AutoCloseable {
 
   private static final String LINK = "wg0";
 
-  /** What WireGuard adds to each packet between machines that use IPv6. */
+  /** WireGuard's per-packet overhead over IPv6. */
   private static final int OVERHEAD_BYTES = 80;
 
-  /** What packets between sites may have, while machines of one site may use larger ones. */
+  /** The MTU between sites. Machines within a site may use a larger one. */
   private static final int INTERNET_MTU = 1500;
 
   private static final String FORWARD = "ipv4/ip_forward";
@@ -135,7 +135,7 @@ public final class NodeTunnel implements AutoCloseable {
     return inside.get();
   }
 
-  /** Continues with what an earlier daemon knew. */
+  /** Restores the state of an earlier daemon. */
   private void takeOver(NetworkNamespace place, PublicKey key) {
     answers = new ReachabilityDetector(lastReport.unreachable(key));
     address = address.or(() -> place.read().stream().filter(LinkAddress.class::isInstance)
@@ -171,14 +171,14 @@ public final class NodeTunnel implements AutoCloseable {
   }
 
   /**
-   * Returns the way for traffic that is to be encrypted. Stays the same while the interface is missing. Empty until this node has
-   * an address in the tunnels.
+   * Returns the uplink for encrypted traffic. Unchanged while the interface is missing. Empty until this node has a tunnel
+   * address.
    */
   public Optional<Uplink> uplink() {
     return uplink;
   }
 
-  /** Receives the address that the managers gave this node. If they refuse its key, which another node has, it gets a new one. */
+  /** Applies the address that the managers assigned. Generates a new key if they reject the current one as a duplicate. */
   public void configure(Node known) {
     Optional<IpAddress> given = IpAddress.parse(known.getTunnel().getAddress());
     if (given.isPresent() && !given.equals(address)) {
@@ -215,8 +215,8 @@ public final class NodeTunnel implements AutoCloseable {
   }
 
   /**
-   * Finds out which nodes answer, and repairs peers that others changed. Called every few seconds. A missing interface is created
-   * again, with a new key.
+   * Checks which nodes respond, and repairs peers that others changed. Called every few seconds. Recreates a missing interface,
+   * with a new key.
    *
    * @return the number of repaired peers
    */
@@ -241,7 +241,7 @@ public final class NodeTunnel implements AutoCloseable {
   }
 
   private void lookForAnswers() {
-    // Others answer only while they accept this node's key.
+    // Peers respond only while they accept this node's key.
     if (peers.orElseThrow().device().publicKey().bytes().equals(plan.own().getTunnel().getPublicKey())) {
       Map<String, PeerStatus> found = peers.get().found();
       found.keySet().removeIf(id -> !state.isReady(id));
@@ -287,7 +287,7 @@ public final class NodeTunnel implements AutoCloseable {
         .map(IpAddress::toString).toList();
   }
 
-  /** Returns what managers need to know; empty while this node has no tunnel. */
+  /** Returns the report for the managers; empty while this node has no tunnel. */
   public Optional<TunnelReport> report() {
     return report;
   }

@@ -113,7 +113,7 @@ record PeerPlan(String nodeId, Map<String, NetworkNode> nodes, Set<String> membe
           relays.stream().filter(relay -> relay.getNodeId().equals(relayed.relayId()))
               .forEach(relay -> key(relay).ifPresent(its -> put(relay, new TunnelPeer(its, Optional.empty(), false, address))));
           if (endpoint.isPresent() || !mustCall(node.getTunnel())) {
-            // Without addresses it gets no traffic. Its answers show when the direct way works again.
+            // Without addresses it gets no traffic. Its replies show when the direct path works again.
             put(node, new TunnelPeer(key, endpoint, true, Set.of()));
           }
         }
@@ -121,7 +121,7 @@ record PeerPlan(String nodeId, Map<String, NetworkNode> nodes, Set<String> membe
       }
     }
 
-    /** Returns whether the other node can only answer, so that this one has to keep the connection open. */
+    /** Returns whether the peer cannot initiate, so that this node must keep the connection open. */
     private boolean mustCall(TunnelEnd other) {
       return NodePath.endpoint(other, own.getTunnel()).isEmpty();
     }

@@ -16,7 +16,9 @@ final class ReachabilityDetector {
 
   private static final Duration PATIENCE = Duration.ofSeconds(15);
 
-  /** For a node that opens the connection itself: it may have another port since a moment, until it sends again after 25 s. */
+  /**
+   * For a peer that initiates the connection: its port may have just changed, which shows only when it sends again after 25 s.
+   */
   private static final Duration PATIENCE_WITH_CALLERS = Duration.ofSeconds(30);
 
   private static final Duration FIRST_PROBATION = Duration.ofSeconds(30);
@@ -35,10 +37,10 @@ final class ReachabilityDetector {
   /**
    * Compares the traffic with that of the previous call.
    *
-   * @param now of a clock that never goes back
-   * @param found the nodes that should answer, by id
-   * @param settings the same nodes, as they should be
-   * @param relays the nodes that forward packets meanwhile. There is no probation while none of them answers
+   * @param now monotonic time
+   * @param found the nodes that should respond, by id
+   * @param settings their desired settings
+   * @param relays the nodes that forward packets meanwhile. There is no probation while none of them responds
    */
   void look(Duration now, Map<String, PeerStatus> found, Map<String, TunnelPeer> settings, Set<String> relays) {
     peers.keySet().retainAll(found.keySet());
@@ -49,7 +51,6 @@ final class ReachabilityDetector {
     }
   }
 
-  /** Returns the ids of nodes that do not answer. */
   Set<String> unreachable() {
     Set<String> unreachable = new TreeSet<>();
     peers.forEach((id, peer) -> {
@@ -66,7 +67,7 @@ final class ReachabilityDetector {
     private Optional<Duration> askedAt = Optional.empty();
     private Optional<Duration> answeredAt = Optional.empty();
     private boolean unreachable;
-    /** While it is unreachable: since when it answers again. */
+    /** While marked unreachable: when it started responding again. */
     private Optional<Duration> backSince = Optional.empty();
     private Optional<Duration> recoveredAt = Optional.empty();
     private Duration probation = FIRST_PROBATION;
@@ -95,7 +96,7 @@ final class ReachabilityDetector {
       }
     }
 
-    /** Believes a node that has answered throughout its probation. Both ends send something every 25 s meanwhile. */
+    /** Marks a node reachable once it has responded throughout its probation. Both ends send every 25 s meanwhile. */
     private void probe(Duration now, boolean silent) {
       if (silent || isOver(answeredAt, PATIENCE_WITH_CALLERS, now)) {
         backSince = Optional.empty();

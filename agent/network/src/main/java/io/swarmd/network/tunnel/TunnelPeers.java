@@ -73,7 +73,7 @@ final class TunnelPeers implements AutoCloseable {
     return peers.stream().collect(Collectors.toMap(key, Function.identity(), (one, other) -> other));
   }
 
-  /** A peer may answer from another endpoint than others were told: its router chooses the port. */
+  /** A peer may reply from an endpoint other than the advertised one: its NAT chooses the port. */
   private static boolean isAsWanted(PeerStatus there, TunnelPeer peer, Instant now) {
     return there != null && there.settings().keepAlive() == peer.keepAlive()
         && there.settings().addresses().equals(peer.addresses())

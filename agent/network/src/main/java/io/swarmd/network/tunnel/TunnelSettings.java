@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  */
 public record TunnelSettings(Optional<WireGuard> wireGuard, String missing, int port, Supplier<String> outside, Path lastReport) {
 
-  /** The port of WireGuard that most people open. */
+  /** WireGuard's conventional port. */
   public static final int USUAL_PORT = 51_820;
 
   public TunnelSettings(WireGuard wireGuard, int port, Supplier<String> outside, Path lastReport) {

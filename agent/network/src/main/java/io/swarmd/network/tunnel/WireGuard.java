@@ -18,6 +18,6 @@ public interface WireGuard {
    */
   TunnelDevice open(NetworkNamespace own, NetworkNamespace inside, String link, int port);
 
-  /** Removes the interface and ends what serves it. */
+  /** Removes the interface and stops any process that serves it. */
   void remove(NetworkNamespace inside, String link);
 }

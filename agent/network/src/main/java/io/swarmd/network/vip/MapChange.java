@@ -14,7 +14,7 @@ import java.util.Set;
 /** The difference between two sets of map entries, grouped by virtual IP. */
 final class MapChange {
 
-  /** The most entries per request, so that it fits into the socket's buffer. */
+  /** Limits a request so that it fits into the socket's buffer. */
   private static final int ENTRIES_OF_STEP = 3_000;
 
   private record Part(List<MapEntry> removed, List<MapEntry> put) {

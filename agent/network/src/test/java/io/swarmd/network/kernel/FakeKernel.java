@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/** Network namespaces in memory. They return what was put, and refuse what a real kernel refuses. */
+/** Network namespaces in memory. They return what was put, and reject what a real kernel rejects. */
 public final class FakeKernel implements Kernel {
 
   private static final Path FOLDER = Path.of("/run/netns");

@@ -80,7 +80,7 @@ abstract class MeshMachines {
     return start(machine, id, mode, published, server -> Thread.ofVirtual().start(() -> greet(server, id)));
   }
 
-  /** A task whose callers connect and get no answer. */
+  /** A task that accepts connections but never responds. */
   LocalTask startSilent(Machine machine, String id, PublishMode mode, int published) throws IOException {
     return start(machine, id, mode, published, _ -> { });
   }

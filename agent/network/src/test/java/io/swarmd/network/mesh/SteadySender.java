@@ -49,7 +49,6 @@ final class SteadySender implements AutoCloseable {
     Waits.await().until(() -> sent.get() > before + 2);
   }
 
-  /** Returns the latest answer. */
   String lastAnswer() {
     return lastAnswer;
   }

@@ -155,7 +155,7 @@ class NameServerTest {
       Client client = client(early);
       assertThat(client.dig("tasks.web")).containsExactly("10.0.1.9");
       assertThat(client.digAll("web")).contains("SERVFAIL");
-      // The C library gives up after five seconds, so nothing slow may follow its question.
+      // The C library times out after five seconds, so nothing slow may follow its query.
       early.filter("table ip seen { chain out { type filter hook output priority -300; udp dport 53 counter; }; }");
       CompletableFuture<Client.Outcome> answer = meanwhile(() -> client.getent("hosts", "web"));
       await().until(() -> !early.listTable("ip", "seen").contains("\"packets\": 0"));
@@ -174,7 +174,7 @@ class NameServerTest {
     Client client = client(namespace);
     server.close();
 
-    // The C library gives up after five seconds, so it asks last.
+    // The C library times out after five seconds, so its query comes last.
     CompletableFuture<List<String>> byTcp = meanwhile(() -> client.dig("+tcp", "web"));
     await().until(() -> namespace.listTable("ip", "seen").matches("(?s).*\"packets\": [1-9].*"));
     CompletableFuture<Client.Outcome> byUdp = meanwhile(() -> client.getent("hosts", "web"));

@@ -115,7 +115,7 @@ class LocalOverlayTest {
     assertThat(overlay.mtu()).isEqualTo(8950);
   }
 
-  /** The network's usual interface could not reach them, or only in clear. */
+  /** The network's primary interface could not reach them, or only in cleartext. */
   @Test
   void membersInOtherSitesAreReachedThroughTheTunnel() {
     LocalOverlay overlay = carried();

@@ -33,7 +33,7 @@ public final class FakeWireGuard implements WireGuard {
     return new TunnelSettings(this, TunnelSettings.USUAL_PORT, () -> "", lastReport);
   }
 
-  /** Refuses new interfaces with this message; an empty text allows them again. */
+  /** Rejects new interfaces with this message; an empty string allows them again. */
   void refuse(String message) {
     refusal = message;
   }
@@ -123,7 +123,7 @@ public final class FakeWireGuard implements WireGuard {
       return peers.values().stream().map(PeerStatus::settings).toList();
     }
 
-    /** Lets traffic with a peer happen. */
+    /** Simulates traffic with a peer. */
     void exchange(PublicKey key, long received, long sent) {
       peers.computeIfPresent(key, (same, peer) -> new PeerStatus(peer.settings(),
           received > 0 ? Optional.of(Instant.EPOCH) : peer.lastHandshake(),

@@ -57,7 +57,7 @@ class ReachabilityDetectorTest {
     assertThat(isUnreachable()).isFalse();
   }
 
-  /** Its router may have moved it, and others find it again by its next packet. */
+  /** Its NAT may have changed the port, which peers learn from its next packet. */
   @Test
   void aNodeThatHasToCallHasMoreTime() {
     endpoint = Optional.empty();

@@ -23,7 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Makes, attaches and deletes volumes, as strictly as a provider of disks: calls in the wrong order are refused. */
+/** Creates, attaches and deletes volumes, as strictly as a disk provider: out-of-order calls are rejected. */
 final class FolderController extends ControllerGrpc.ControllerImplBase {
 
   private final FolderStore store;
@@ -109,7 +109,7 @@ final class FolderController extends ControllerGrpc.ControllerImplBase {
     });
   }
 
-  /** Without a node, detaches the volume from all, as the interface says. */
+  /** Without a node, detaches the volume from all, as CSI specifies. */
   @Override
   public void controllerUnpublishVolume(
       ControllerUnpublishVolumeRequest request, StreamObserver<ControllerUnpublishVolumeResponse> caller) {

@@ -20,22 +20,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A CSI plugin for tests. A volume is a folder, which it mounts by {@code mount --bind}, or a disk image for volumes that are
- * devices. All state is in files of a {@link FolderStore}, so that the drivers of several nodes share it, and a driver that is
- * started again goes on.
+ * A CSI plugin for tests. A volume is a directory mounted with {@code mount --bind}, or a disk image for block volumes. All state
+ * is in files of a {@link FolderStore}, so it is shared by the drivers of several nodes and survives restarts.
  *
- * <p>It runs within a test, or as a program of its own, also in a plug-in of a Docker Engine.
+ * <p>It runs within a test, as a separate process, or in a Docker Engine plug-in.
  */
 public final class FolderDriver implements AutoCloseable {
 
   /**
-   * What the driver is to be like.
+   * The driver's configuration.
    *
-   * @param node how it calls the node it runs on
+   * @param node its name for the local node
    * @param attaches whether volumes must be attached to a node
-   * @param stages whether volumes are mounted in a staging folder first
+   * @param stages whether volumes are mounted in a staging directory first
    * @param zone of the node; empty if volumes can be used everywhere
-   * @param volumesMax how many volumes the node can have; 0 for any number
+   * @param volumesMax the node's volume limit; 0 for unlimited
    */
   public record Settings(String node, boolean attaches, boolean stages, String zone, long volumesMax) {
 
@@ -96,7 +95,7 @@ public final class FolderDriver implements AutoCloseable {
     return new FolderDriver(socket, store, settings);
   }
 
-  /** The command line that starts it as a program of its own. */
+  /** The command line that starts it as a separate process. */
   public static List<String> command(Path socket, FolderStore store, Settings settings) {
     List<String> command = new ArrayList<>(List.of("env", "CSI_ENDPOINT=unix://" + socket));
     settings.environment(store).forEach((name, value) -> command.add(name + "=" + value));
@@ -105,16 +104,15 @@ public final class FolderDriver implements AutoCloseable {
     return command;
   }
 
-  /** What it needs of the class path of a test. */
+  /** The test class path entries it needs. */
   static List<String> classPath() {
     return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
         .filter(part -> NEEDED.matcher(part).find() && Files.exists(Path.of(part))).toList();
   }
 
   /**
-   * Reads its settings from the environment: {@code STORE}, the folder for all files; {@code CSI_ENDPOINT}, as
-   * {@code unix:///run/csi.sock}; {@code NODEID}; {@code ATTACH=false}; {@code STAGING=false}; {@code ZONE};
-   * {@code MAX_VOLUMES}.
+   * Reads its settings from the environment: {@code STORE}, the directory for all files; {@code CSI_ENDPOINT}, as {@code
+   * unix:///run/csi.sock}; {@code NODEID}; {@code ATTACH=false}; {@code STAGING=false}; {@code ZONE}; {@code MAX_VOLUMES}.
    */
   public static void main(String... arguments) throws Exception {
     Map<String, String> environment = System.getenv();
@@ -122,7 +120,7 @@ public final class FolderDriver implements AutoCloseable {
     start(socket, FolderStore.in(Path.of(environment.get("STORE"))), Settings.of(environment)).server.awaitTermination();
   }
 
-  /** Ends it and leaves its socket behind, as a program that is killed does. */
+  /** Stops it and leaves its socket behind, like a killed process. */
   public void kill() {
     server.shutdownNow();
     threads.shutdownGracefully(0, 1, TimeUnit.SECONDS);

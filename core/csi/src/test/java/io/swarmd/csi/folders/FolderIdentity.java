@@ -12,7 +12,7 @@ import io.swarmd.api.csi.PluginCapability.Service;
 import io.swarmd.api.csi.ProbeRequest;
 import io.swarmd.api.csi.ProbeResponse;
 
-/** Says what the driver is. */
+/** The CSI Identity service. */
 final class FolderIdentity extends IdentityGrpc.IdentityImplBase {
 
   private final FolderStore store;

@@ -5,12 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What drivers of a test left mounted. */
+/** Mounts left behind by test drivers. */
 public final class FolderMounts {
 
   private FolderMounts() {}
 
-  /** Unmounts everything below a folder, the latest first. */
+  /** Unmounts everything below a directory, the latest first. */
   public static void removeBelow(Path folder) throws IOException, InterruptedException {
     List<String> left = Files.readAllLines(Path.of("/proc/self/mountinfo")).stream().map(line -> line.split(" ")[4])
         .filter(mounted -> mounted.startsWith(folder + "/")).toList();

@@ -94,7 +94,7 @@ final class FolderNode extends NodeGrpc.NodeImplBase {
         throw FolderStore.refusal(Status.Code.FAILED_PRECONDITION, "volume " + request.getVolumeId() + " is not staged");
       }
       if (!Files.exists(Path.of(request.getTargetPath()))) {
-        // Not its parents: these are for the caller to make.
+        // The caller must create the parents.
         Files.createDirectory(Path.of(request.getTargetPath()));
       }
       bind(settings.stages() ? request.getStagingTargetPath() : content.toString(), request.getTargetPath(),

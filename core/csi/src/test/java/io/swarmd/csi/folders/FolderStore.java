@@ -14,12 +14,12 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 /**
- * The files of the drivers: {@code volumes/ID}, a folder for each volume; {@code attached/ID/NODE}, where volumes are attached;
- * {@code calls}, a line for each call; and what a test wants to go wrong, {@code fail-METHOD} and {@code hang-METHOD}.
+ * The drivers' files: {@code volumes/ID}, a directory per volume; {@code attached/ID/NODE}, the attachments; {@code calls}, a
+ * line per call; and injected faults, {@code fail-METHOD} and {@code hang-METHOD}.
  */
 public record FolderStore(Path folder) {
 
-  /** Of a line in /proc/self/mountinfo. */
+  /** Field index in /proc/self/mountinfo. */
   private static final int MOUNT_POINT = 4;
 
   /**
@@ -47,14 +47,14 @@ public record FolderStore(Path folder) {
     }
   }
 
-  /** Creates the folder if it does not exist. */
+  /** Creates the directory if it does not exist. */
   public static FolderStore in(Path folder) throws IOException {
     Files.createDirectories(folder.resolve("volumes"));
     Files.createDirectories(folder.resolve("attached"));
     return new FolderStore(folder.toAbsolutePath());
   }
 
-  /** All calls so far, without questions of what the drivers can do. */
+  /** All calls so far, except capability queries. */
   public List<Call> calls() throws IOException {
     Path calls = folder.resolve("calls");
     return Files.exists(calls) ? Files.readAllLines(calls).stream().map(Call::parse).toList() : List.of();
@@ -74,17 +74,17 @@ public record FolderStore(Path folder) {
     return folder.resolve("volumes").resolve(id);
   }
 
-  /** Has all calls of a method fail until {@link #mend}. */
+  /** Fails all calls of a method until {@link #mend}. */
   public void fail(String method, Status.Code code) throws IOException {
     Files.writeString(folder.resolve("fail-" + method), code.name());
   }
 
-  /** Has the next calls of a method fail. */
+  /** Fails the next calls of a method. */
   public void fail(String method, Status.Code code, int times) throws IOException {
     Files.writeString(folder.resolve("fail-" + method), code + " " + times);
   }
 
-  /** Has calls of a method never be answered until {@link #mend}; those made meanwhile stay so. */
+  /** Makes calls of a method hang until {@link #mend}; calls made meanwhile never complete. */
   public void hang(String method) throws IOException {
     Files.writeString(folder.resolve("hang-" + method), "");
   }
@@ -94,7 +94,7 @@ public record FolderStore(Path folder) {
     Files.deleteIfExists(folder.resolve("hang-" + method));
   }
 
-  /** Answers a call, unless the test wants something else, and writes it down before the caller hears of it. */
+  /** Responds to a call unless a fault is injected, and records it before the caller sees the result. */
   <A> void answer(String node, String method, Message request, StreamObserver<A> caller, Callable<A> work) {
     try {
       if (Files.exists(folder.resolve("hang-" + method))) {
@@ -174,7 +174,7 @@ public record FolderStore(Path folder) {
     return code.toStatus().withDescription(reason).asRuntimeException();
   }
 
-  /** Runs a program of the machine; returns what it printed. */
+  /** Runs a host command and returns its output. */
   static String run(String... command) throws IOException, InterruptedException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String said = new String(process.getInputStream().readAllBytes()).strip();

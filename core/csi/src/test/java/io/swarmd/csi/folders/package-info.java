@@ -1,2 +1,2 @@
-/** A CSI plugin for tests, which any module may use: a folder for each volume. */
+/** A CSI plugin for tests, which any module may use: a directory for each volume. */
 package io.swarmd.csi.folders;

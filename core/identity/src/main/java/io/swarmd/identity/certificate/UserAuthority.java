@@ -51,9 +51,9 @@ public final class UserAuthority {
     return ByteString.copyFrom(Sha256.begin().digest(provider.toByteArray()));
   }
 
-  /** The name becomes the common name, and each group a unit, with its prefix: so no unit is a node's role. */
+  /** The name becomes the CN, and each group a prefixed OU, so that no OU equals a node role. */
   public static IssueUserCertificateResponse issue(UserCA authority, CertificateRequest request, User user, Instant now) {
-    // Given as texts, values that begin with # would be read as encoded ones.
+    // Passed as strings, values starting with # would be parsed as encoded.
     X500NameBuilder subject = new X500NameBuilder();
     user.getGroupsList().forEach(group -> subject.addRDN(BCStyle.OU, new DERUTF8String(group)));
     subject.addRDN(BCStyle.CN, new DERUTF8String(user.getName()));
@@ -68,7 +68,7 @@ public final class UserAuthority {
    * Returns the user of a certificate.
    *
    * @param authority empty if nobody has logged in yet
-   * @throws IdentityException with the reason why it does not count
+   * @throws IdentityException with the reason why it is invalid
    */
   public static User check(Optional<UserCA> authority, byte[] der, Instant now) {
     X509Certificate shown = CertificateChain.decode(der);

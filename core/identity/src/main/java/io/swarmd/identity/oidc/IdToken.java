@@ -48,7 +48,7 @@ final class IdToken {
     } catch (IOException | ParseException | RuntimeException malformed) {
       throw refused("is not a signed JSON Web Token");
     }
-    // Not HMAC: anybody can make that with public values.
+    // Not HMAC: anybody could forge it from public values.
     JWSAlgorithm algorithm = signed.getHeader().getAlgorithm();
     if (!JWSAlgorithm.Family.RSA.contains(algorithm) && !JWSAlgorithm.Family.EC.contains(algorithm)) {
       throw refused("is not signed with RSA or ECDSA");

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class OpenIdProvider {
 
   private static final Logger log = LoggerFactory.getLogger(OpenIdProvider.class);
-  /** A key that the provider has withdrawn counts no longer than this. */
+  /** The maximum time that a withdrawn key is still accepted. */
   private static final Duration KEPT = Duration.ofMinutes(10);
   /** Anybody can send tokens with unknown keys, which must not flood the provider. */
   private static final Duration PAUSE = Duration.ofSeconds(5);
@@ -42,7 +42,7 @@ public final class OpenIdProvider {
   private final Environment environment;
   private final Object fetching = new Object();
   private volatile Fetched known;
-  /** Of the last try, if it failed. */
+  /** Set if the last attempt failed. */
   private StatusRuntimeException failure;
   private long triedNanos;
 
@@ -64,7 +64,7 @@ public final class OpenIdProvider {
     return check(text, nonce, "");
   }
 
-  /** @param accessToken empty if UserInfo is not to be asked */
+  /** @param accessToken empty to skip the UserInfo request */
   public CheckIdTokenResponse check(String text, String nonce, String accessToken) {
     IdToken token = new IdToken(text);
     Fetched provider = current();
@@ -157,7 +157,7 @@ public final class OpenIdProvider {
     }
   }
 
-  /** Without scopes in the policy, those for names and groups: providers refuse scopes that they do not know. */
+  /** If the policy has no scopes, those for names and groups: providers reject unknown scopes. */
   private List<String> scopes(JsonNode document) {
     List<String> supported = document.path("scopes_supported").valueStream().map(JsonNode::asText).toList();
     Stream<String> more = settings.getScopesCount() > 0 ? settings.getScopesList().stream()
@@ -191,7 +191,7 @@ public final class OpenIdProvider {
       return Optional.empty();
     }
     try {
-      // The library would also judge the certificates beside a key, which nobody needs here.
+      // The library would also validate a key's certificates, which are not needed here.
       return Optional.of(JWK.parse(fields.retain("kty", "kid", "alg", "n", "e", "crv", "x", "y").toString()))
           .filter(key -> key instanceof ECKey || (key instanceof RSAKey && key.size() >= LEAST_RSA_BITS));
     } catch (ParseException | RuntimeException malformed) {

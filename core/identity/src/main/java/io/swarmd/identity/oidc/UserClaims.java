@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * The claims about a user (docs/reference/teams/logins.md, 5.1). A claim in the ID token takes precedence over one from UserInfo.
  *
- * @param info the answer of UserInfo for the same subject; missing if it was not asked
+ * @param info the UserInfo response for the same subject; missing if not requested
  */
 record UserClaims(OidcProvider provider, JsonNode token, JsonNode info) {
 
@@ -29,7 +29,7 @@ record UserClaims(OidcProvider provider, JsonNode token, JsonNode info) {
     return provider.getGroupsClaim().isEmpty() ? "groups" : provider.getGroupsClaim();
   }
 
-  /** Whether they say who the user is. */
+  /** Whether they identify the user. */
   boolean hasName() {
     return claim(nameClaim()).isTextual() && isTrusted(claim(nameClaim()).textValue());
   }
@@ -53,8 +53,8 @@ record UserClaims(OidcProvider provider, JsonNode token, JsonNode info) {
   }
 
   /**
-   * At many providers users may type in any address. A flag counts only for the address beside it. Some providers write it as a
-   * text, and Microsoft Entra has its own.
+   * Many providers let users enter any address. A verified flag applies only to the address from the same source. Some send it as
+   * a string, and Microsoft Entra has its own.
    */
   private boolean isTrusted(String name) {
     return !nameClaim().equals(EMAIL) || provider.getTrustEmail() || Stream.of(token.has(VERIFIED) ? token : info, token)
@@ -74,7 +74,7 @@ record UserClaims(OidcProvider provider, JsonNode token, JsonNode info) {
     return own.isMissingNode() ? claim(info, name) : own;
   }
 
-  /** Dots lead into objects, as in Keycloak's {@code realm_access.roles}, unless a claim has the whole name. */
+  /** Dots select nested fields, as in Keycloak's {@code realm_access.roles}, unless a claim has the whole name. */
   private static JsonNode claim(JsonNode claims, String name) {
     return claims.has(name) ? claims.get(name) : claims.at("/" + name.replace('.', '/'));
   }

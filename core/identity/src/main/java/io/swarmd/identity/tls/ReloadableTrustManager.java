@@ -35,7 +35,7 @@ final class ReloadableTrustManager {
 
   /**
    * Makes the JDK's certificate checks usable for other TLS implementations. Since TLS 1.3 the certificate no longer depends on
-   * the key exchange: the JDK calls that UNKNOWN, Conscrypt GENERIC, which the JDK refuses.
+   * the key exchange: the JDK calls that UNKNOWN, Conscrypt GENERIC, which the JDK rejects.
    */
   private static final class KeyExchangeNames extends X509ExtendedTrustManager {
 

@@ -23,8 +23,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Chooses the thread on which a server starts a call. Services that never block and answer quickly run on the thread that reads
- * the request, which saves several thread switches per call; all others run on threads of their own.
+ * Chooses the thread on which a server starts a call. Fast, non-blocking services run on the thread that reads the request, which
+ * saves several thread switches per call; all others run on their own threads.
  */
 final class CallThreads implements ServerCallExecutorSupplier {
 
@@ -33,7 +33,7 @@ final class CallThreads implements ServerCallExecutorSupplier {
       new SynchronousQueue<>(), new DefaultThreadFactory("calls", true));
   private static final Set<String> PROMPT = Set.of(CAGrpc.SERVICE_NAME, ControlGrpc.SERVICE_NAME,
       DispatcherGrpc.SERVICE_NAME, HealthGrpc.SERVICE_NAME, NodeCAGrpc.SERVICE_NAME);
-  /** Generates keys and calls external authorities. */
+  /** Generates keys and calls external CAs. */
   private static final String SLOW = ControlGrpc.getUpdateClusterMethod().getFullMethodName();
 
   private CallThreads() {}

@@ -41,7 +41,7 @@ class ResumedSessionTest {
     channel.getState(true);
     try (SSLSocket client = (SSLSocket) server.accept()) {
       client.setSoTimeout(PATIENCE_SECONDS * 1000);
-      // The session ticket follows the handshake: the client has read it once it answers.
+      // The session ticket follows the handshake: the client has read it once it responds.
       client.getOutputStream().write(SETTINGS);
       client.getInputStream().readNBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".length() + 2 * SETTINGS.length);
       return CertificateSubject.of((X509Certificate) client.getSession().getPeerCertificates()[0]).units();

@@ -58,7 +58,7 @@ class WholeAnswersTest {
     assertThat(sent).containsExactly("first here", "only elsewhere");
   }
 
-  /** The call as a service that is begun on this thread gets it. */
+  /** The call as seen by a service invoked on this thread. */
   private ServerCall<Object, Object> begin(MethodDescriptor<?, ?> method) {
     List<ServerCall<Object, Object>> begun = new ArrayList<>();
     answers.interceptCall(new Recorded(method), new Metadata(), (call, headers) -> {

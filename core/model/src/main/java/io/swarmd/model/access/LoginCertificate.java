@@ -10,7 +10,7 @@ public final class LoginCertificate {
 
   private LoginCertificate() {}
 
-  /** Anybody can make a certificate with that issuer: it names a user only after a manager has checked it. */
+  /** Anybody can create a certificate with that issuer: it identifies a user only once a manager has verified it. */
   public static boolean isClaimed(X509Certificate certificate) {
     return ISSUER.equals(certificate.getIssuerX500Principal());
   }

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  */
 record Member(Policy policy, Team team, ReferredObjects objects, ServiceSpec service) {
 
-  /** Stands for what only the node that runs a task knows. */
+  /** Placeholder for values known only to the task's node. */
   static final char UNKNOWN = '*';
   /** The placeholders whose values members cannot choose freely. */
   private static final Pattern PLACEHOLDER =
@@ -41,14 +41,14 @@ record Member(Policy policy, Team team, ReferredObjects objects, ServiceSpec ser
     return team.getStacksList().stream().anyMatch(stack::equalsIgnoreCase);
   }
 
-  /** Whether the name begins with a stack of the team and {@code _}, whatever stands for {@link #UNKNOWN} in it. */
+  /** Whether the name begins with a stack of the team and {@code _}, for any value of {@link #UNKNOWN}. */
   boolean ownsName(String name) {
     int open = name.indexOf(UNKNOWN);
     return policy.ownerOfName(open < 0 ? name : name.substring(0, open)).filter(this::is).isPresent()
         && (open < 0 || !mayBeOfOthers(name));
   }
 
-  /** Whether the name is another team's, or can become it by what stands for {@link #UNKNOWN}. */
+  /** Whether the name is another team's, or could be for some value of {@link #UNKNOWN}. */
   boolean mayBeOfOthers(String name) {
     int open = name.indexOf(UNKNOWN);
     String known = open < 0 ? name : name.substring(0, open);
@@ -62,7 +62,7 @@ record Member(Policy policy, Team team, ReferredObjects objects, ServiceSpec ser
     return policy.message().getTeamsList().stream().anyMatch(any -> names(kind.apply(any.getAllow()), name));
   }
 
-  /** The store does not tell names apart by case. */
+  /** Names in the store are case-insensitive. */
   static boolean names(List<String> allowed, String name) {
     return allowed.stream().anyMatch(name::equalsIgnoreCase);
   }
@@ -78,12 +78,12 @@ record Member(Policy policy, Team team, ReferredObjects objects, ServiceSpec ser
         }));
   }
 
-  /** The end of a refusal of a name. */
+  /** The suffix of a name's rejection message. */
   String howNamesBegin() {
     return "its names begin with " + team.getStacksList().stream().map(stack -> stack + "_").collect(Collectors.joining(" or "));
   }
 
-  /** The first refusal of any of the values. */
+  /** The first rejection among the values. */
   static <T> Optional<String> first(Collection<T> values, Function<T, Optional<String>> rule) {
     for (T value : values) {
       Optional<String> refusal = rule.apply(value);

@@ -20,17 +20,17 @@ final class MemberContainers {
 
   private static final ImageName MACHINE = ImageName.of("host");
   private static final String LIBRARY = "library/";
-  /** Engines take the beginning of an id too, and older ones a single character. */
+  /** Engines also accept an id prefix, older ones even a single character. */
   private static final Pattern IMAGE_ID = Pattern.compile("sha256:[0-9a-f]+|[0-9a-f]{1,64}");
   /** While one of these runs, managers leave the labels of all services to it. */
   private static final List<String> HELPERS = List.of("/swarm-cronjob", "/ofelia", "/docker-swarm-autoscaler");
   /** Every container has these unless it drops them, so adding one back gives nothing new. */
   private static final Set<String> USUAL_CAPABILITIES = Set.of("CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL",
       "NET_BIND_SERVICE", "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT");
-  /** Without those that raise a priority, or that count for a user of the whole machine and have no use in containers. */
+  /** Excludes those that raise a priority, or that apply per user to the whole host and are useless in containers. */
   private static final Set<String> ULIMITS =
       Set.of("as", "core", "cpu", "data", "fsize", "locks", "memlock", "nofile", "nproc", "rss", "stack");
-  /** The Engine runs log drivers on the machine, where the others open addresses and files that their options name. */
+  /** The Engine runs log drivers on the host, where other drivers open the addresses and files in their options. */
   private static final Set<String> LOG_DRIVERS = Set.of("", "json-file", "local", "none");
   private static final Set<String> LOG_OPTIONS = Set.of("max-size", "max-file", "compress", "mode", "max-buffer-size", "tag",
       "labels", "labels-regex", "env", "env-regex");

@@ -21,7 +21,7 @@ final class MemberData {
   /** As words or as a JSON list. */
   private static final Pattern TMPFS_OPTIONS = Pattern.compile(
       "(?:[\\[\\]\", =%]|(?:no)?exec|null|[ug]id|nr_inodes|noatime|size|\\d[kmg]?){0,128}");
-  /** A driver hands the type to {@code mount}, where others mean file systems of the machine or of servers. */
+  /** A driver passes the type to {@code mount}, where other types give access to host or remote file systems. */
   private static final Set<String> FILE_SYSTEMS = Set.of("", "ext3", "ext4", "xfs", "btrfs");
   private static final String NOT_ITS_OWN = ": it is neither its own nor allowed";
 
@@ -38,7 +38,7 @@ final class MemberData {
     };
   }
 
-  /** Only the very path: below it, a task could plant a link that the Engine would follow. */
+  /** Only the exact path: below it, a task could plant a symlink that the Engine would follow. */
   private static Optional<String> bind(Member member, String source) {
     String path = withoutLastSlash(source);
     if (path.endsWith("/docker.sock")) {
@@ -85,19 +85,19 @@ final class MemberData {
         : Optional.of("set the tmpfs options " + options.getOptions() + ", only " + TmpfsOption.KNOWN);
   }
 
-  /** Goes by the id, which is what nodes get. The refusal has the name that the member wrote. */
+  /** Checks by id, which is what nodes get. The error shows the name that the member wrote. */
   static Optional<String> secret(Member member, SecretReference reference) {
     return mayUseSecret(member, reference.getSecretId()) ? Optional.empty()
         : Optional.of("use the secret " + reference.getSecretName() + NOT_ITS_OWN);
   }
 
-  /** The stored spec has the id, also where the member wrote a name. So the refusal has neither. */
+  /** The stored spec has the id even if the member wrote a name, so the error shows neither. */
   static Optional<String> volumeSecret(Member member, VolumeSecret secret) {
     return mayUseSecret(member, secret.getSecret()) ? Optional.empty()
         : Optional.of("use the secret for the key " + secret.getKey() + NOT_ITS_OWN);
   }
 
-  /** A secret of the team's own that does not exist is left to the check of all users, which says so. */
+  /** A missing secret of the team itself is reported by the general validation. */
   static Optional<String> secretNamed(Member member, String name) {
     return member.objects().secretNamed(name).map(secret -> mayUseSecret(member, secret.getId()))
         .orElseGet(() -> member.ownsName(name)) ? Optional.empty() : Optional.of("use the secret " + name + NOT_ITS_OWN);
@@ -118,7 +118,7 @@ final class MemberData {
     return member.owns(object) || Member.names(allowed, object.getName());
   }
 
-  /** Tasks that ask for a group get any volume of it. */
+  /** Tasks that request a group get any volume in it. */
   static Optional<String> group(Member member, VolumeSpec spec) {
     return spec.getGroup().isEmpty() || member.ownsName(spec.getGroup()) ? Optional.empty()
         : Optional.of("add a volume to the group " + spec.getGroup() + ": " + member.howNamesBegin());

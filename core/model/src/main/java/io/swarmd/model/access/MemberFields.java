@@ -50,7 +50,7 @@ final class MemberFields {
   /** Fields of the message at a path. The check gets that message. */
   record Row(String path, List<String> fields, Use use, Optional<Check<Message>> check) {}
 
-  /** By the first word of their paths. */
+  /** Keyed by the first path segment. */
   static final Map<String, Descriptor> SPECS = Map.of("service", ServiceSpec.getDescriptor(),
       "network", NetworkSpec.getDescriptor(), "volume", VolumeSpec.getDescriptor(), "secret", SecretSpec.getDescriptor(),
       "config", ConfigSpec.getDescriptor());
@@ -199,7 +199,7 @@ final class MemberFields {
         free("volume.capacity_range", "required_bytes limit_bytes"));
   }
 
-  /** A team that took a name which {@code allow} has would choose what the tasks of other teams get. */
+  /** A team that claimed a name listed in {@code allow} would control what other teams' tasks get. */
   private static List<Row> payload(String kind, Function<TeamAllowances, List<String>> allowed) {
     return annotated(kind, (member, name) -> member.ownsName(name) || !member.isAllowedToAny(allowed, name) ? Optional.empty()
             : Optional.of("take the name " + name + ": the policy reserves it for a shared " + kind),

@@ -60,7 +60,7 @@ final class MemberLabels {
     return Member.first(labels.entrySet(), label -> refusal(member, label.getKey(), label.getValue()));
   }
 
-  /** As {@link #ofOthers}, but members decide whether their tasks keep to a volume's home, and on its backups. */
+  /** As {@link #ofOthers}, but members control whether tasks are pinned to a volume's home, and its backups. */
   static Optional<String> ofLocalVolume(Member member, Map<String, String> labels) {
     return Member.first(labels.entrySet(), label ->
         label.getKey().equals(VolumeNames.LABEL) || BackupLabels.ALL.contains(label.getKey()) ? Optional.empty()
@@ -77,7 +77,7 @@ final class MemberLabels {
         + (access(name) != MemberAccess.FORBIDDEN ? " here: it is a label of services (deploy.labels)" : ""));
   }
 
-  /** A service that waits shows the state of the other one. */
+  /** A waiting service reveals its dependency's state. */
   private static Optional<String> startOrder(Member member) {
     Annotations service = member.service().getAnnotations();
     return Member.first(StartOrder.of(service), dependency -> {

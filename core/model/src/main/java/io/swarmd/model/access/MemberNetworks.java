@@ -30,7 +30,7 @@ final class MemberNetworks {
   private static final String SIZE_ONLY = "0.0.0.0/";
   private static final int LARGEST_IPV4 = 16;
   private static final int LARGEST_IPV6 = 64;
-  /** Without dots, which would make it {@code tasks.pay_web} or a name of the internet. */
+  /** No dots, which would allow {@code tasks.pay_web} or a public domain name. */
   private static final Pattern ONE_WORD = Pattern.compile("[\\w*-]+");
 
   private MemberNetworks() {}
@@ -74,7 +74,7 @@ final class MemberNetworks {
     return isOwn(member, network) || Member.names(member.allow().getNetworksList(), name(network));
   }
 
-  /** One of another kind leads to the machine or its neighbours, and may be older than the policy. */
+  /** Other network types reach the host or its neighbours, and may predate the policy. */
   private static boolean isOwn(Member member, Network network) {
     return member.owns(network.getSpec().getAnnotations()) && NetworkTraits.overlay(network) && !NetworkTraits.ingress(network)
         && network.getSpec().getNetwork().isEmpty();
@@ -96,7 +96,7 @@ final class MemberNetworks {
         && member.objects().serviceNamed(name).filter(other -> !member.owns(other.getSpec().getAnnotations())).isEmpty();
   }
 
-  /** Docker Engines answer for the host names of containers as for aliases. */
+  /** Docker Engines resolve container host names like aliases. */
   static Optional<String> hostname(Member member, ContainerSpec spec) {
     if (spec.getHostname().isEmpty()) {
       return Optional.empty();

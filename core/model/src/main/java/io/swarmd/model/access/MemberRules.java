@@ -19,9 +19,9 @@ import java.util.stream.Collectors;
 public final class MemberRules {
 
   /**
-   * What to look at in the message at one path. Free fields with plain values are left out, which are most.
+   * The checks for the message at one path. Unrestricted scalar fields, the majority, are omitted.
    *
-   * @param checks run whenever the message is there, as a field that is not set may be wrong too
+   * @param checks run whenever the message is present, as an unset field may be invalid too
    */
   private record Plan(String path, List<Step> steps, List<MemberFields.Check<Message>> checks) {}
 
@@ -34,10 +34,10 @@ public final class MemberRules {
   private MemberRules() {}
 
   /**
-   * Why the team may not have the spec, as a sentence for its member: {@code team shop may not mount / of the machine}. It names
-   * nothing that is hidden from the team.
+   * Why the team may not use the spec, as a message for its member: {@code team shop may not mount / of the machine}. It reveals
+   * nothing hidden from the team.
    *
-   * @param spec of a service, network, secret, config or cluster volume; any other message is refused
+   * @param spec of a service, network, secret, config or cluster volume; any other message is rejected
    */
   public static Optional<String> refusal(Policy policy, Team team, Message spec, ReferredObjects objects) {
     Plan plan = PLANS.get(spec.getDescriptorForType());
@@ -50,7 +50,7 @@ public final class MemberRules {
   private static Plan plan(String path, Descriptor type) {
     List<Step> steps = new ArrayList<>();
     for (FieldDescriptor field : type.getFields()) {
-      // Durations and wrapped numbers are values, whose parts have no class.
+      // Durations and wrapped numbers are values; their fields are not classified.
       boolean isRefused = !MemberFields.isValue(type)
           && MemberFields.useOf(path, field.getName()).orElse(MemberFields.Use.FORBIDDEN) == MemberFields.Use.FORBIDDEN;
       if (isRefused || field.getJavaType() == FieldDescriptor.JavaType.ENUM) {

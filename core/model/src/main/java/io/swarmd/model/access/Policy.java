@@ -22,7 +22,7 @@ import java.util.Set;
 /** The access policy of a cluster: who has which role, and which team owns an object. Immutable. */
 public final class Policy {
 
-  /** Of the one resource that holds the policy, and of its extension. */
+  /** The id of the policy resource and of its extension. */
   public static final String ID = "swarmd.access";
   public static final Extension EXTENSION = InternalResources.extension(ID, "Who may do what, kept by managers");
 
@@ -32,7 +32,7 @@ public final class Policy {
   private final AccessPolicy message;
   /** By the stack's name in lower case. */
   private final Map<String, Team> owners = new HashMap<>();
-  /** The positions of teams in the policy, by the entries of their members. Each call asks for them. */
+  /** The indexes of teams in the policy, by member entry. Read on every call. */
   private final Map<String, BitSet> memberships = new HashMap<>();
 
   public Policy(AccessPolicy message) {
@@ -45,7 +45,7 @@ public final class Policy {
     }
   }
 
-  /** Reads the stored policy. One that cannot be read gives nobody a right. */
+  /** Reads the stored policy. An unreadable one grants no permissions. */
   public static Policy of(Resource stored) {
     AccessPolicy none = AccessPolicy.getDefaultInstance();
     return new Policy(UnreadableRecordException.skipping(() -> InternalResources.read(Optional.of(stored), none)).orElse(none));
@@ -65,8 +65,8 @@ public final class Policy {
   }
 
   /**
-   * The team that has the object's stack. Without that label it is the team whose stack and {@code _} begin the name. A label
-   * does not help a name that begins like another team's. Empty for what belongs to the admins alone.
+   * The team that owns the object's stack. Without that label, the team whose stack and {@code _} prefix the name. A label does
+   * not override another team's name prefix. Empty for admin-only objects.
    */
   public Optional<Team> ownerOf(Annotations object) {
     Optional<Team> byName = ownerOfName(object.getName());
@@ -88,7 +88,7 @@ public final class Policy {
   }
 
   public Rights rightsOf(User user) {
-    // A login ends with its provider.
+    // Removing the provider invalidates its logins.
     return switch (user.getWay() == User.Way.OIDC && !message.hasOidc() ? User.Way.UNKNOWN : user.getWay()) {
       case UNKNOWN, UNRECOGNIZED -> new Rights(Optional.of(this), false, false, false, List.of());
       case VIEWER_LISTENER -> Rights.VIEWER;

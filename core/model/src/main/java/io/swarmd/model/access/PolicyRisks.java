@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /** Warns of likely mistakes in a valid policy (docs/reference/teams/policy.md, 1.5). Pure. */
 public final class PolicyRisks {
 
-  /** Writing to one of these, or to a folder above it, makes a task root of its machine. */
+  /** Writing to one of these, or to a directory above it, makes a task root of its machine. */
   private static final List<String> MACHINE_PATHS = List.of("/bin", "/boot", "/dev", "/etc", "/home", "/lib", "/proc", "/root",
       "/run/containerd", "/run/podman", "/sbin", "/sys", "/usr/bin", "/usr/lib", "/usr/local/bin", "/usr/sbin", "/var/lib/docker",
       "/var/lib/swarmd", "/var/run", "/var/spool/cron");

@@ -41,7 +41,7 @@ public final class PolicyRules {
   private static final Set<String> THIS_MACHINE = Set.of("localhost", "127.0.0.1", "[::1]");
 
   /**
-   * What is wrong or risky.
+   * An error or risk.
    *
    * @param field as the file names it, such as {@code teams.shop.stacks[1]}
    * @param text continues the sentence that the field begins
@@ -187,7 +187,7 @@ public final class PolicyRules {
     }
   }
 
-  /** Without TLS, anybody on the way could give out keys of the provider, unless that runs on the manager itself. */
+  /** Without TLS, a man in the middle could forge the provider's keys, unless it runs on the manager itself. */
   private static boolean isIssuer(String text) {
     try {
       URI address = new URI(text);

@@ -19,10 +19,10 @@ import java.util.function.LongFunction;
  */
 public final class QuotaRules {
 
-  /** How many tasks a service may ask for beyond what the whole quota holds. They all wait in the store. */
+  /** How many tasks a service may request beyond the whole quota. They stay pending in the store. */
   static final long MOST_WAITING = 100;
 
-  /** Tasks of one service where the quota has no number of tasks, and completions of a job, whose tasks are all kept. */
+  /** Limits a service's tasks if the quota has no task limit, and a job's completions, whose tasks are all kept. */
   static final long MOST_TASKS = 10_000;
 
   private QuotaRules() {}

@@ -40,7 +40,7 @@ public record QuotaUse(long nanoCpus, long memoryBytes, long tasks) {
     return slot.isEmpty() ? this : ofSlot(Stream.concat(slot.stream(), Stream.of(this)).toList()).minus(ofSlot(slot));
   }
 
-  /** A task counts from its assignment to its end. One that was given up with its node does not: its end may take a day. */
+  /** A task counts from assignment until it terminates. One abandoned on a down node does not: that may take a day. */
   public static boolean counts(Task task, boolean nodeIsDown) {
     return TaskStates.onAgent(task) && (TaskStates.wanted(task) || !nodeIsDown);
   }
@@ -69,8 +69,8 @@ public record QuotaUse(long nanoCpus, long memoryBytes, long tasks) {
   }
 
   /**
-   * Why a team that uses this much has no room for more, such as {@code team shop: 8 of 8 CPUs used}. The numbers come first, as
-   * docker shows 30 characters. What needs nothing more fits also into a quota that has shrunk.
+   * Why a team with this usage has no room for more, such as {@code team shop: 8 of 8 CPUs used}. The numbers come first, as
+   * docker shows 30 characters. A request that adds nothing fits even a reduced quota.
    */
   public Optional<String> refusal(Team team, QuotaUse more) {
     TeamQuota quota = team.getQuota();

@@ -20,12 +20,12 @@ public interface ReferredObjects {
 
   Optional<Config> config(String id);
 
-  /** Case does not count. */
+  /** Ignores case. */
   Optional<Service> serviceNamed(String name);
 
-  /** Asked only for a network that names its subnet. */
+  /** Called only for a network with an explicit subnet. */
   Collection<Network> networks();
 
-  /** Asked only for a network that names its subnet. */
+  /** Called only for a network with an explicit subnet. */
   Collection<Node> nodes();
 }

@@ -20,7 +20,7 @@ public record Rights(Optional<Policy> policy, boolean admin, boolean operator, b
   static final Rights VIEWER = new Rights(Optional.empty(), false, false, true, List.of());
 
   /**
-   * Without a policy everybody may do everything, except at a listener for viewers, in a team's task, and by a login from before.
+   * Without a policy everybody has full access, except through a viewer listener, a team's task, or an earlier login.
    *
    * @param user empty for a node's own call
    */

@@ -16,7 +16,7 @@ public final class TeamNodes {
 
   private TeamNodes() {}
 
-  /** What all its tasks have beside their own constraints. If the team's cannot be read, no node meets them. */
+  /** The constraints added to all the team's tasks. If they cannot be parsed, no node matches. */
   public static List<Constraint> constraints(Team team) {
     try {
       return Stream.concat(Stream.of(CONTAINERS), Constraint.parseAll(team.getNodesList()).stream()).toList();

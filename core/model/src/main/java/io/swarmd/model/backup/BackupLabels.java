@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The labels by which a volume asks for backups (docs/services/volume-backups.md). They stand on its mounts. Pure. */
+/** The labels that configure a volume's backups (docs/services/volume-backups.md). They are set on its mounts. Pure. */
 public final class BackupLabels {
 
   public static final String SCHEDULE = "swarmd.backup";
@@ -108,8 +108,9 @@ public final class BackupLabels {
   }
 
   /**
-   * The options of {@code restic forget}; empty if the label cannot be read. restic keeps the last backup of each day, so one by
-   * hand after a mishap would remove the good one of that night. Hence all of the last day stay, unless a number says how many.
+   * The options of {@code restic forget}; empty if the label is invalid. restic keeps the last backup of each day, so a manual
+   * one after an incident would remove that night's good one. Hence all backups of the last day are kept, unless a count is
+   * given.
    */
   public static List<String> keep(VolumeBackupPlan plan) {
     Map<String, String> options = new TreeMap<>();

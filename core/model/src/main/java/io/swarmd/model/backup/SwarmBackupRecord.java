@@ -16,17 +16,17 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/** What managers store of the backups that they make of the swarm by themselves, and the rules for these. Pure. */
+/** The stored state of automatic swarm backups, and their rules. Pure. */
 public final class SwarmBackupRecord {
 
-  /** Of the resource, and its kind. */
+  /** The resource's id and kind. */
   public static final String ID = "swarmd.swarm-backups";
-  /** Of the internal secret with the restore key. */
+  /** The id of the internal secret with the restore key. */
   public static final String KEY_ID = ID + ".key";
   public static final Extension EXTENSION = InternalResources.extension(ID, "The backups of the swarm that managers have made");
 
   public static final Duration PERIOD = Duration.ofHours(12);
-  /** In each place. */
+  /** Per destination. */
   public static final int KEPT = 5;
 
   private static final Duration RETRY = Duration.ofMinutes(10);
@@ -57,14 +57,14 @@ public final class SwarmBackupRecord {
     return InternalSecrets.read(stored, BackupKeys.getDefaultInstance()).getRestoreKey();
   }
 
-  /** When a place gets its next try. A clock that was set back delays nothing. */
+  /** When a destination is tried next. Setting the clock back causes no delay. */
   public static Instant nextTry(BackupPlace place, long requests, Instant now) {
     Instant next = place.getError().isEmpty() ? WireTime.instant(place.getDueAt())
         : WireTime.instant(place.getTriedAt()).plus(RETRY);
     return place.getRequests() < requests || next.isAfter(now.plus(PERIOD).plus(GRACE)) ? now : next;
   }
 
-  /** It stays when a manager gets another name. */
+  /** Stable when a manager is renamed. */
   public static String id(BackupPlace place) {
     return place.getNodeId().isEmpty() ? TargetSecrets.id(place.getName()) : place.getNodeId();
   }
@@ -74,7 +74,7 @@ public final class SwarmBackupRecord {
     return (place.getNodeId().isEmpty() ? "target " : "manager ") + place.getName();
   }
 
-  /** What needs a look: one text for each place whose backup has failed or is overdue. */
+  /** One message for each destination whose backup has failed or is overdue. */
   public static List<String> problems(SwarmBackupState state, Instant now) {
     return state.getPlacesList().stream().flatMap(place -> problem(place, now).stream())
         .map(text -> "the backup of the swarm " + text).toList();

@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 /** The targets of backups, each in an internal secret with a label (docs/services/volume-backups.md). Pure. */
 public final class TargetSecrets {
 
-  /** Has the target's name. */
+  /** Its value is the target's name. */
   public static final String LABEL = "swarmd.backup-target";
-  /** Of the ids. Users cannot choose ids. */
+  /** The id prefix. Users cannot choose ids. */
   public static final String PREFIX = LABEL + ".";
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9_.-]{0,63}");
@@ -27,7 +27,7 @@ public final class TargetSecrets {
   private static final Pattern FOLDER = Pattern.compile("node:([a-zA-Z0-9][\\w.-]*):(/[^\\p{Cc}\\p{Cf}]*)");
   private static final int LONGEST = 1000;
 
-  /** A repository in a folder of a node. The node is named as it was typed. */
+  /** A repository in a directory of a node. The node is named as it was typed. */
   public record Folder(String node, String path) {}
 
   private TargetSecrets() {}
@@ -59,7 +59,7 @@ public final class TargetSecrets {
     return secret.build();
   }
 
-  /** What decides which team owns a target: its name, as for a volume. */
+  /** The annotations that determine the owning team: the name, as for a volume. */
   public static Annotations owner(String name) {
     return Annotations.newBuilder().setName(name).build();
   }

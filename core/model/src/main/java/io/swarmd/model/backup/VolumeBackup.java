@@ -17,7 +17,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/** The resource with the backups and restores of one volume, and what it means. Pure. */
+/** Reads and interprets the resource with one volume's backups and restores. Pure. */
 public final class VolumeBackup {
 
   public static final String KIND = "swarmd.volume-backup";
@@ -26,9 +26,9 @@ public final class VolumeBackup {
   public static final String RESTIC_LABEL = "swarmd.restic";
   /** All snapshots of volumes have this tag, and their volume's name as their host. */
   public static final String TAG = "swarmd-volume";
-  /** The further tag of a dump, and the name of its file. */
+  /** The additional tag of a dump, and its file name. */
   public static final String DUMP = "dump";
-  /** With a time after it, this makes the name of the volume that keeps what a restore has replaced. */
+  /** Followed by a timestamp, names the volume that keeps the data a restore replaced. */
   public static final String BEFORE = ".before-";
 
   /** Exit codes of an Engine or a shell. */
@@ -75,13 +75,13 @@ public final class VolumeBackup {
     return !run.getSnapshot().isEmpty();
   }
 
-  /** Whether no task with the volume may start. Nothing else keeps them stopped, so they start when the run goes on or ends. */
+  /** Whether no task with the volume may start. Nothing else keeps them stopped, so they start when the run advances or ends. */
   public static boolean holdsTasks(VolumeRun run) {
     return run.getStep() == Step.STOP || run.getStep() == Step.SWAP
         || run.getStep() == Step.SAVE && run.getPlan().getHow().equals(BackupLabels.STOP);
   }
 
-  /** What a task says while a run holds it. */
+  /** The status message of a task held by a run. */
   public static String heldText(VolumeBackupState state) {
     return (isRestore(state.getRun()) ? ReasonCode.HELD_BY_RESTORE : ReasonCode.HELD_BY_BACKUP) + state.getVolume();
   }
@@ -90,7 +90,7 @@ public final class VolumeBackup {
     return ReasonCode.HELD_BY_BACKUP.isIn(error) || ReasonCode.HELD_BY_RESTORE.isIn(error);
   }
 
-  /** What is wrong with the backups of a volume; empty if nothing is. The text stays the same while the trouble does. */
+  /** The problem with a volume's backups, if any. The text is stable while the problem lasts. */
   public static Optional<String> trouble(VolumeBackupState state, Instant now) {
     if (!state.hasPlan()) {
       return Optional.empty();
@@ -127,7 +127,7 @@ public final class VolumeBackup {
         + run.getError();
   }
 
-  /** What a run does now. */
+  /** Describes a run's current step. */
   public static String doing(VolumeRun run) {
     return switch (run.getStep()) {
       case WAIT -> "waits for other backups, jobs or updates";
@@ -140,7 +140,7 @@ public final class VolumeBackup {
     };
   }
 
-  /** For {@code volume ls}; empty if there is nothing to say. */
+  /** For {@code volume ls}; empty if there is nothing to report. */
   public static String status(VolumeBackupState state, Instant now) {
     return state.hasRun() ? (isRestore(state.getRun()) ? "a restore " : "a backup ") + doing(state.getRun())
         : trouble(state, now).orElse(state.hasSaved()

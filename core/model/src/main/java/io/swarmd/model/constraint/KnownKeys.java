@@ -14,7 +14,7 @@ public final class KnownKeys {
 
   private static final List<String> LABELS = List.of("node.labels.", "engine.labels.");
 
-  /** The most wrong letters in a word for which a suggestion is made. */
+  /** The maximum edit distance for a suggestion. */
   private static final int SLIPS = 2;
 
   private KnownKeys() {}

@@ -64,7 +64,7 @@ public final class ContainerSetting<T> {
   /** {@code z} for mounts that containers share, {@code Z} for those of one. */
   public static final ContainerSetting<MountChoice> SELINUX =
       new ContainerSetting<>("swarmd.selinux", 0, text -> MountChoice.parse(text, List.of("z", "Z"), Optional.empty()));
-  /** Nodes make folders that are to be mounted and that they lack. */
+  /** Nodes create missing bind mount directories. */
   public static final ContainerSetting<MountChoice> CREATE_HOST_PATH = new ContainerSetting<MountChoice>(
       "swarmd.create-host-path", 0, text -> MountChoice.parse(text, List.of("true", "false"), Optional.of("true")))
       .thatProcessesHave(_ -> true);

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 public record GpuRequest(long count, List<String> ids, String driver, List<String> capabilities, Map<String, String> options) {
 
   public static final int ALL = -1;
-  /** Between requests to different drivers. */
+  /** Separates requests to different drivers. */
   private static final String NEXT = ";";
   private static final Set<String> PARTS = Set.of("count", "device", "driver", "capabilities", "options");
 
@@ -58,7 +58,7 @@ public record GpuRequest(long count, List<String> ids, String driver, List<Strin
         driver.getFirst(), parts.getOrDefault("capabilities", List.of()), options);
   }
 
-  /** Whether it asks for a number of GPUs, or for all, of a driver whose GPUs nodes find. */
+  /** Whether it requests a count, or all, from a driver whose GPUs nodes detect. */
   public boolean isCounted() {
     return ids.isEmpty() && isOfKnownDriver();
   }
@@ -68,7 +68,7 @@ public record GpuRequest(long count, List<String> ids, String driver, List<Strin
     return List.of("", "cdi", NodeDevices.Gpu.NVIDIA, NodeDevices.Gpu.AMD).contains(driver);
   }
 
-  /** Whether the GPU is of the driver that it names. */
+  /** Whether the GPU matches the requested driver. */
   public boolean fits(NodeDevices.Gpu gpu) {
     return driver.isEmpty() || driver.equals(gpu.vendor()) || (driver.equals("cdi") && gpu.isCdi());
   }

@@ -32,7 +32,7 @@ public record NodeDevices(Optional<List<String>> files, Optional<List<String>> c
   private static final String OFF = "off";
   private static final String DEV = "/dev/";
   private static final String ANY = "*";
-  /** Of one list, in characters. Managers keep and copy it with each change of the node. */
+  /** Per list, in characters. Managers store and copy it with each node change. */
   private static final int MAX_LENGTH = 4096;
   /** Every machine has these, or they come and go with terminals, volumes and containers. */
   private static final Pattern UNLISTED = Pattern.compile("/dev/(null|zero|full|u?random|console|core|kmsg|log|initctl|ptmx|pts"
@@ -84,9 +84,9 @@ public record NodeDevices(Optional<List<String>> files, Optional<List<String>> c
     return name.equals(FILES) || name.equals(CDI) || name.equals(GPUS);
   }
 
-  /** Whether nodes report this file or folder when they have it. */
+  /** Whether nodes report this file or directory when they have it. */
   public static boolean isListed(String path) {
-    // Other letters cannot be turned back into paths in every locale.
+    // Non-ASCII names cannot be converted back to paths in every locale.
     return path.startsWith(DEV) && path.chars().allMatch(letter -> letter < 128) && !UNLISTED.matcher(path).matches();
   }
 
@@ -117,7 +117,7 @@ public record NodeDevices(Optional<List<String>> files, Optional<List<String>> c
     return text.length() > MAX_LENGTH ? ANY : text;
   }
 
-  /** The kind of a CDI device, the first folder of a file, or else two letters of its name. */
+  /** The kind of a CDI device, the first directory of a file, or else two letters of its name. */
   private static String family(String name) {
     int end = name.startsWith(DEV) ? name.indexOf('/', DEV.length()) : name.indexOf('=');
     return name.substring(0, end >= 0 ? end + 1 : Math.min(name.length(), DEV.length() + 2));
@@ -135,7 +135,7 @@ public record NodeDevices(Optional<List<String>> files, Optional<List<String>> c
     return files.filter(names -> wouldBeListed && !lists(names, path)).map(_ -> "no device " + name);
   }
 
-  /** A folder is there if a file in it is. What lies behind a link to a folder is not looked at. */
+  /** A directory exists if a file in it does. Symlinks to directories are not followed. */
   private static boolean lists(List<String> names, String wanted) {
     return names.stream().anyMatch(name -> name.equals(wanted) || name.startsWith(wanted + "/") || wanted.startsWith(name + "/")
         || (name.endsWith(ANY) && wanted.startsWith(name.substring(0, name.length() - 1))));
@@ -175,7 +175,7 @@ public record NodeDevices(Optional<List<String>> files, Optional<List<String>> c
     return List.copyOf(gpus);
   }
 
-  /** The GPUs of NVIDIA, or else of AMD, by the files that their drivers make. They are numbered as the drivers do. */
+  /** NVIDIA GPUs, or else AMD GPUs, from their drivers' device files, numbered as the drivers do. */
   public static List<Gpu> gpusOfDrivers(Collection<String> files) {
     List<Gpu> nvidia = numbered(files, "/dev/nvidia[0-9]+");
     return !nvidia.isEmpty() || !files.contains("/dev/kfd") ? nvidia : numbered(files, "/dev/dri/renderD[0-9]+");
@@ -189,7 +189,7 @@ public record NodeDevices(Optional<List<String>> files, Optional<List<String>> c
     return List.copyOf(gpus);
   }
 
-  /** For people: CDI names, then files, of which a folder stands for all in it and numbered ones for their family. */
+  /** For display: CDI names, then files, with directories and numbered families collapsed. */
   public List<String> summary() {
     List<String> names = new ArrayList<>(cdi.orElse(List.of()));
     files.orElse(List.of()).stream()

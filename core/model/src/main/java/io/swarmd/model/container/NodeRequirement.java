@@ -29,7 +29,7 @@ public record NodeRequirement(String text, List<ContainerSetting<?>> settings, O
 
   /** Empty for a service without settings. */
   public static Optional<NodeRequirement> of(Annotations service) {
-    // A node that makes no folders may have them.
+    // The directories may exist on a node that cannot create them.
     List<ContainerSetting<?>> settings = ContainerSetting.of(service).stream()
         .filter(setting -> setting != ContainerSetting.CREATE_HOST_PATH).toList();
     return settings.isEmpty() ? Optional.empty() : Optional.of(new NodeRequirement(

@@ -23,8 +23,8 @@ public final class TaskGpus {
   }
 
   /**
-   * The ids of those that the task gets as devices. Unless the label {@code swarmd.gpus} asked for them, a name that the node did
-   * not find itself is only for {@code DOCKER_RESOURCE_GPU}, as in SwarmKit: users may give any name.
+   * The ids of those that the task gets as devices. Unless the label {@code swarmd.gpus} requested them, a name that the node did
+   * not detect is only for {@code DOCKER_RESOURCE_GPU}, as in SwarmKit: users may give any name.
    */
   public static List<String> asDevices(Task task, Supplier<NodeDevices> node) {
     List<String> ids = of(task);

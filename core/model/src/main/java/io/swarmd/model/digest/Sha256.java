@@ -11,7 +11,7 @@ public final class Sha256 {
 
   private Sha256() {}
 
-  /** For data that comes in pieces. */
+  /** For incremental hashing. */
   public static MessageDigest begin() {
     try {
       return MessageDigest.getInstance("SHA-256");

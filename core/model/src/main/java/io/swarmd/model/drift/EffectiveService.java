@@ -28,12 +28,12 @@ public final class EffectiveService {
 
   /** No node has this id. */
   private static final String NOWHERE = "node.id==none";
-  /** No task is of this iteration, so all that there are leave. */
+  /** No task has this iteration, so all existing ones are removed. */
   private static final Version NO_RUN = Version.newBuilder().setIndex(-1).build();
 
   private EffectiveService() {}
 
-  /** Never store the result: it is for decisions about tasks. Of such a result it is the same again. */
+  /** Never store the result: it is for decisions about tasks. Idempotent. */
   public static Service of(Service service) {
     boolean scheduled = isScheduled(service);
     if (isStopped(service.getSpec()) || scheduled && !service.getScheduledRuns().hasRun()) {
@@ -45,7 +45,7 @@ public final class EffectiveService {
     }
     Service.Builder run = service.toBuilder().setSpec(runs.getRun()).setSpecVersion(runs.getRunVersion());
     if (isRunOutdated(service)) {
-      // Its tasks may end as they began, but the old spec gets no further attempt.
+      // Its tasks may finish, but the old spec is not retried.
       run.getSpecBuilder().getTaskBuilder().getRestartBuilder().setCondition(RestartCondition.NONE);
       run.getScheduledRunsBuilder().setRun(run.getSpec());
     }
@@ -117,8 +117,8 @@ public final class EffectiveService {
   }
 
   /**
-   * Begins a run of what the service asks for now. Tasks of a service that is no job end, too, and are replaced only if its
-   * restart policy says {@code on-failure}.
+   * Starts a run with the current spec. Tasks of a non-job service also run to completion, and are replaced only if its restart
+   * policy is {@code on-failure}.
    */
   public static Service.Builder begin(Service service, Schedule schedule) {
     ServiceSpec.Builder run = service.getSpec().toBuilder().setTask(taskOfRun(service));

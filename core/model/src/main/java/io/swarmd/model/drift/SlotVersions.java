@@ -16,17 +16,17 @@ public final class SlotVersions {
 
   private SlotVersions() {}
 
-  /** Whether slots of the service may be asked for different versions. */
+  /** Whether slots of the service may have different desired versions. */
   public static boolean differ(Service service) {
     return service.getRollout().hasTrial() || service.getRollout().hasKept();
   }
 
-  /** What the slot of this task is to run. */
+  /** The desired version for this task's slot. */
   public static Service of(Service service, Task task) {
     return of(service, Slot.of(task), task.getTaskSet());
   }
 
-  /** What a slot of this set is to run. */
+  /** The desired version for a slot of this set. */
   public static Service of(Service service, Slot slot, long set) {
     if (!service.hasRollout()) {
       return service;
@@ -56,7 +56,7 @@ public final class SlotVersions {
         .setSpecVersion(service.getPreviousSpecVersion()).build());
   }
 
-  /** The previous spec, with the steering labels and the number of tasks of now. */
+  /** The previous spec, with the current control labels and replica count. */
   public static ServiceSpec previousSpec(Service service) {
     ServiceSpec previous = UnversionedLabels.as(service.getSpec(), service.getPreviousSpec());
     return service.getSpec().hasReplicated() ? previous.toBuilder().setReplicated(service.getSpec().getReplicated()).build()

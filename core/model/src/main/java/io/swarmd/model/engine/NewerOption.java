@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 
 /**
  * Task options that Docker's API has since a version after 1.30. An older Engine silently ignores them. Options not listed here
- * existed before, or an older Engine does the same anyway ({@code bind-recursive=writable}) or rejects them itself (a folder to
- * create).
+ * existed before, or an older Engine does the same anyway ({@code bind-recursive=writable}) or rejects them itself (a directory
+ * to create).
  */
 public enum NewerOption {
   SYSCTL("sysctl", 0, 40, container(spec -> spec.getSysctlsCount() > 0)),

@@ -19,9 +19,9 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * The label that gives secrets to tasks as environment variables. Managers turn it into references to secrets with the target
- * {@code env:VARIABLE}, so all that holds for other secrets holds for these: rights, updates, rollbacks and removal. Only the
- * node puts the values in. Pure.
+ * The label that exposes secrets to tasks as environment variables. Managers turn it into secret references with the target
+ * {@code env:VARIABLE}, so permissions, updates, rollbacks and removal work as for other secrets. Only the node fills in the
+ * values. Pure.
  */
 public final class SecretVariables {
 
@@ -52,7 +52,7 @@ public final class SecretVariables {
       if (!VARIABLE.matcher(variable).matches()) {
         throw wrong("'" + variable + "' is not a variable name: use letters, digits and _, as in DB_PASSWORD=db_password");
       }
-      // What is no name may be the value itself, so it is not repeated.
+      // An invalid name may be the secret value itself, so it is not echoed.
       if (parts.length < 2 || !SECRET.matcher(PastedText.trimmed(parts[1])).matches()) {
         throw wrong(variable + " needs the name of a secret, as in " + variable + "=db_password");
       }
@@ -78,12 +78,12 @@ public final class SecretVariables {
   }
 
   /**
-   * The spec with the references that its label asks for. One that it has already stays, so that an update after a rollback
-   * keeps the data, as it does for files.
+   * The spec with the references that its label requests. Existing ones are kept, so that an update after a rollback keeps the
+   * data, as it does for files.
    *
-   * @param before the annotations of the stored spec, whose references go with its label
+   * @param before the annotations of the stored spec, whose references are removed with its label
    * @param secrets finds the current secret with a name
-   * @throws IllegalArgumentException if the label is wrong, or names a secret that is not there
+   * @throws IllegalArgumentException if the label is invalid, or names a missing secret
    */
   public static ServiceSpec resolve(ServiceSpec spec, Annotations before, Function<String, Optional<Secret>> secrets) {
     Annotations service = spec.getAnnotations();

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  */
 public record Need(Release release, String what) {
 
-  /** An older leader takes the request for an update to the same spec, and so forgets the previous one. */
+  /** An older leader treats the request as an update to the same spec, and so loses the previous one. */
   public static final Need ROLLBACK_TO_VERSION = new Need(Release.THIRD, "a rollback to a numbered version");
 
   /** An older leader would start tasks on any node. */
@@ -44,15 +44,15 @@ public record Need(Release release, String what) {
 
   public static final Need WEBHOOK = new Need(Release.FOURTH, "a webhook");
 
-  /** No write needs it: nobody asks for these backups, and older managers can hold their record and key, so they may join. */
+  /** No write needs it: these backups are automatic, and older managers can store their record and key, so they may join. */
   public static final Need SWARM_BACKUPS = new Need(Release.FOURTH, "an automatic swarm backup");
 
   public static final Need ROUTES = new Need(Release.FOURTH, "a setting for routes");
   public static final Need BACKUPS = new Need(Release.FOURTH, "a backup to a target");
 
   /**
-   * What a write asks for, apart from its {@link NewField}s. Only what it adds or changes counts: an older leader may have
-   * accepted the rest, and users must be able to take that away.
+   * The feature that a write requires, apart from its {@link NewField}s. Only additions and changes count: an older leader may
+   * have accepted the rest, and users must be able to remove it.
    *
    * @param before an empty object if the write creates one
    * @param engines whether any node is a stock Docker Engine
@@ -73,7 +73,7 @@ public record Need(Release release, String what) {
     };
   }
 
-  /** The refusal that users get, with the managers that lack the release. Empty if none does. */
+  /** The error for users, naming the managers that lack the release. Empty if none does. */
   public Optional<String> refusal(Collection<Node> managers) {
     String older = managers.stream().filter(node -> release.isUnknownTo(node.getDescription())).map(Release::nameWithVersion)
         .sorted().collect(Collectors.joining(", "));
@@ -98,7 +98,7 @@ public record Need(Release release, String what) {
     return Optional.of(new Need(Release.THIRD, what));
   }
 
-  /** What the labels of a new spec ask for. Those of the previous spec are not new either, so a rollback is always possible. */
+  /** The feature that a new spec's labels require. Those of the previous spec are not new, so a rollback is always possible. */
   public static Optional<Need> ofLabels(Service before, ServiceSpec spec) {
     Annotations asked = spec.getAnnotations();
     return KnownLabels.in(asked).filter(label -> label.neededBy() != Label.NeededBy.NOBODY)

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** Packs a folder into the data of one config or secret, and unpacks it (docs/reference/compose-files/deploys.md, 10). */
+/** Packs a directory into the data of one config or secret, and unpacks it (docs/reference/compose-files/deploys.md, 10). */
 public final class PackedFiles {
 
   /** The label of services that lists the targets of their packed configs and secrets. */
@@ -28,7 +28,7 @@ public final class PackedFiles {
   /** Nodes keep the files in memory. */
   public static final int MOST_BYTES = 16 << 20;
   public static final int MOST_FILES = 5000;
-  /** Protobuf reads 100 levels of messages, and a folder takes two. */
+  /** Protobuf reads 100 levels of messages, and a directory takes two. */
   public static final int DEEPEST = 40;
   /** The permissions and the sticky bit; never setuid or setgid. */
   public static final int MODE_BITS = 01777;
@@ -55,7 +55,7 @@ public final class PackedFiles {
   /**
    * Unpacks data that any client may have written.
    *
-   * @throws IllegalArgumentException if it is malformed or too large, or a name would lead out of its folder
+   * @throws IllegalArgumentException if it is malformed or too large, or a name would lead out of its directory
    */
   public static PackedFile unpack(ByteString data) {
     PackedFile file;
@@ -117,7 +117,7 @@ public final class PackedFiles {
   /**
    * Returns the relative path that {@link #escaped} wrote.
    *
-   * @throws IllegalArgumentException if the text is none
+   * @throws IllegalArgumentException if the text is invalid
    */
   public static Path path(String escaped) {
     Path absolute = Path.of(URI.create("file:///" + escaped));

@@ -5,7 +5,9 @@ import io.swarmd.model.digest.Sha256;
 import io.swarmd.model.service.Stack;
 import java.util.regex.Pattern;
 
-/** The names of the configs and secrets that a deploy makes of mounted files: {@code shop_mount.nginx.conf.1f0e3dad}. Pure. */
+/**
+ * The names of the configs and secrets that a deploy creates from mounted files: {@code shop_mount.nginx.conf.1f0e3dad}. Pure.
+ */
 public final class SentName {
 
   private static final String MARK = "_mount.";
@@ -22,7 +24,7 @@ public final class SentName {
   /**
    * Returns the name for a file. It does not depend on the content, which a secret must not give away.
    *
-   * @param path below the project's folder
+   * @param path below the project's directory
    * @param fillsVolume whether it is the first content of a volume, which later deploys leave as it is
    */
   public static String of(String stack, String path, boolean fillsVolume) {

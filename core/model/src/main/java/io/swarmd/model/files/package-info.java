@@ -1,2 +1,2 @@
-/** Files and folders that travel with a stack, as configs and secrets. */
+/** Files and directories uploaded with a stack, as configs and secrets. */
 package io.swarmd.model.files;

@@ -41,7 +41,7 @@ public final class ServiceHistory {
   private ServiceHistory() {}
 
   /**
-   * Returns all known versions with their specs, oldest first. The last is the present one.
+   * Returns all known versions with their specs, oldest first. The last is the current one.
    *
    * @param stored the resource with the service's id, if there is one
    */
@@ -74,8 +74,8 @@ public final class ServiceHistory {
   }
 
   /**
-   * Returns the spec that brings a service back to a version. How many tasks it has, its steering labels, and the credentials
-   * for the registry stay as they are.
+   * Returns the spec that rolls a service back to a version. Its replica count, control labels and registry credentials are
+   * unchanged.
    */
   public static ServiceSpec back(ServiceSpec present, ServiceSpec version) {
     ServiceSpec.Builder back = version.toBuilder();
@@ -100,14 +100,14 @@ public final class ServiceHistory {
   }
 
   /**
-   * Whether a rollback brings the old data of a secret back, as it does for every config. A password that was replaced must not
-   * return, but a mounted file is part of the version.
+   * Whether a rollback restores a secret's old data, as it does for every config. A replaced password must not return, but a
+   * mounted file is part of the version.
    */
   public static boolean bringsBack(Secret secret) {
     return SentName.isOf(secret.getSpec().getAnnotations());
   }
 
-  /** The part of a spec that makes a version. */
+  /** The part of a spec that defines a version. */
   private static ServiceSpec kept(ServiceSpec spec) {
     ServiceSpec.Builder kept = VisibleFields.of(spec).toBuilder();
     if (kept.hasReplicated()) {
@@ -124,7 +124,7 @@ public final class ServiceHistory {
     if (before.hasUpdateStatus()) {
       left.setUpdate(before.getUpdateStatus());
     }
-    // Only managers that take an update back leave no previous spec, and then the new status says why.
+    // Only an automatic rollback leaves no previous spec, and then the new status has the reason.
     if (after.hasUpdateStatus() && !after.hasPreviousSpec()) {
       left.setUpdate(after.getUpdateStatus());
     }

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 public record ShownVersion(long number, Timestamp since, String changes, String update) {
 
   /**
-   * @param versions oldest first, the last is the present one
+   * @param versions oldest first, the last is the current one
    * @param networkNames returns the name of a network for its id
    */
   public static List<ShownVersion> of(List<ServiceVersion> versions, UnaryOperator<String> networkNames) {

@@ -120,7 +120,7 @@ public record SpecDifference(String field, String before, String after, boolean 
       }
     }
 
-    /** Two things of one name, as a port that is published twice, become one field. An empty text is a value, too. */
+    /** Two entries with the same name, such as a port published twice, become one field. An empty text is a value, too. */
     private static void put(SortedMap<String, Text> fields, String name, String value, boolean open) {
       fields.merge(name, new Text(value.isEmpty() ? "\"\"" : value, open),
           (one, other) -> new Text(one.value + ", " + other.value, one.open && other.open));
@@ -130,7 +130,7 @@ public record SpecDifference(String field, String before, String after, boolean 
       return word.isEmpty() || name.isEmpty() ? word + name : word + " " + name;
     }
 
-    /** What users tell things of one kind apart by. */
+    /** The key by which users identify a list element. */
     private String key(Message part) {
       return switch (part) {
         case Mount mount -> mount.getTarget();

@@ -34,7 +34,7 @@ public record ImageName(String host, String path, String tag, String digest) {
     return text.indexOf('.') >= 0 || text.indexOf(':') >= 0 || text.equals("localhost");
   }
 
-  /** The name of a registry as images have it, from any address that people and programs write for it. */
+  /** Normalizes any form of a registry address to the name used in image references. */
   public static String host(String address) {
     String host = address.strip().replaceFirst("^https?://", "").replaceFirst("/.*$", "");
     return host.isEmpty() || host.equals("index.docker.io") || host.equals("registry-1.docker.io") ? DOCKER_HUB : host;

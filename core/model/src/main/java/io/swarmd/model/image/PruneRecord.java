@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * The resource that says which images the leader has removed from nodes by itself (docs/reference/dispatch/images.md, 13.6).
+ * The resource that lists the images the leader has automatically pruned from nodes (docs/reference/dispatch/images.md, 13.6).
  * Pure.
  */
 public final class PruneRecord {
@@ -22,7 +22,7 @@ public final class PruneRecord {
   /** On a node or the cluster, {@code false} keeps all images. */
   public static final String LABEL = "swarmd.prune-images";
 
-  /** Of the resource, and its kind. */
+  /** The resource's id and kind. */
   public static final String ID = "swarmd.pruned-images";
   public static final Extension EXTENSION =
       InternalResources.extension(ID, "Images that were removed from nodes with full disks, kept by managers");
@@ -33,7 +33,7 @@ public final class PruneRecord {
 
   private PruneRecord() {}
 
-  /** A value that is not understood removes nothing. */
+  /** An unrecognized value disables pruning. */
   public static boolean isAllowedBy(Annotations nodeOrCluster) {
     return nodeOrCluster.getLabelsOrDefault(LABEL, "true").equalsIgnoreCase("true");
   }

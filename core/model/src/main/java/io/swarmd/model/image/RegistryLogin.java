@@ -51,7 +51,7 @@ public final class RegistryLogin {
     }
   }
 
-  /** Adds the login to try if the first is refused. Engines ignore it. Both are as Engines expect them. */
+  /** Adds the login to try if the first is rejected. Engines ignore it. Both are in the Engine's encoding. */
   public static String withFallback(String first, String second) {
     return second.isEmpty() ? first
         : encode(decode(first).putFields(FALLBACK, Value.newBuilder().setStringValue(second).build()));
@@ -90,7 +90,7 @@ public final class RegistryLogin {
     return ImageName.of(spec.getTask().getContainer().getImage()).host();
   }
 
-  /** As Engines expect a login. */
+  /** Encodes a login for Engines. */
   public static String encode(StructOrBuilder login) {
     try {
       return Base64.getUrlEncoder().encodeToString(
@@ -100,7 +100,7 @@ public final class RegistryLogin {
     }
   }
 
-  /** Without fields if the text is no login. */
+  /** Empty if the text is not a login. */
   private static Struct.Builder decode(String login) {
     Struct.Builder fields = Struct.newBuilder();
     try {

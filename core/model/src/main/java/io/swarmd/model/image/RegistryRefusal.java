@@ -8,7 +8,7 @@ public enum RegistryRefusal {
 
   /** Too many requests. */
   LIMIT("toomanyrequests|too many requests|(?<![\\w:./-])429(?![\\w./-])"),
-  /** The registry lacks the image, or does not show it to this login. Many answer both alike. */
+  /** The registry lacks the image, or hides it from this login. Many do not distinguish the two. */
   DENIED("manifest unknown|not found|repository does not exist|name unknown|no such image|denied|invalid reference|unauthorized"
       + "|no basic auth credentials|authentication required|authorization failed|forbidden|no matching manifest"),
   /** It was not reached, or failed itself. */

@@ -8,8 +8,8 @@ import io.swarmd.api.v1.ResolvedImage;
 import java.util.Optional;
 
 /**
- * Reads and writes what the tag of a spec means (docs/reference/dispatch/images.md, 13.8). It is stored inside the spec, so that
- * it follows the spec into tasks, rollbacks and the history. Pure.
+ * Reads and writes the image that a spec's tag resolved to (docs/reference/dispatch/images.md, 13.8). It is stored inside the
+ * spec, so that it follows the spec into tasks, rollbacks and the history. Pure.
  */
 public final class ResolvedImages {
 

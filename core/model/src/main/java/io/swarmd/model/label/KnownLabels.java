@@ -108,7 +108,7 @@ public final class KnownLabels {
       setting(ContainerSetting.CPU_COUNT, "a number", "CPUs, on Windows"),
       setting(ContainerSetting.CPU_PERCENT, "a number", "share of the CPUs, on Windows"),
       setting(ContainerSetting.SELINUX, "`z`, `Z`, `/data:z`", "relabels all bind mounts, or the one at `/data`"),
-      // A running container has its folders already, so a change replaces no task.
+      // A running container has its directories already, so a change replaces no task.
       settingForNewTasks(ContainerSetting.CREATE_HOST_PATH, "`true`, `/data`",
           "creates missing directories of all bind mounts, or of the one at `/data`").members(FREE).since(THIRD, NOBODY),
 

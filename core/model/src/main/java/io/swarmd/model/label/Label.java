@@ -27,7 +27,7 @@ public final class Label {
     FREE, CHECKED, FORBIDDEN
   }
 
-  /** Who must know a label before it can be used. */
+  /** The nodes that must support a label before it can be used. */
   public enum NeededBy {
     /** An older release may ignore it: a task then runs as before, or fails with a reason. */
     NOBODY,
@@ -57,7 +57,7 @@ public final class Label {
     this.help = help;
   }
 
-  /** Whether any label begins with {@link #PREFIX}. Callers ask this first, so that plain objects do not load the list. */
+  /** Whether any label begins with {@link #PREFIX}. Callers check this first, so that plain objects do not load the list. */
   public static boolean anyIn(Map<String, String> labels) {
     return !labels.isEmpty() && labels.keySet().stream().anyMatch(name -> name.startsWith(PREFIX));
   }
@@ -139,7 +139,7 @@ public final class Label {
     return neededBy;
   }
 
-  /** Whether a change of this label alone makes a new version of the service. */
+  /** Whether changing only this label creates a new service version. */
   public boolean isVersioned() {
     return versioned;
   }

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Labels that say how managers run a service, not what it is. A change of these alone makes no version and leaves the previous
- * spec, and a rollback leaves them as they are. Otherwise a rollback after a promotion would only take back the label. Pure.
+ * Control labels, which set how managers run a service, not what it is. Changing only these creates no version and keeps the
+ * previous spec, and a rollback leaves them unchanged. Otherwise a rollback after a promotion would only revert the label. Pure.
  */
 public final class UnversionedLabels {
 

@@ -7,8 +7,8 @@ import io.swarmd.api.v1.TeamStack;
 import io.swarmd.model.service.Stack;
 
 /**
- * Finds tasks by the names of their service and stack, also after managers have forgotten them
- * (docs/reference/dispatch/logs-and-engines.md, 7.16). Pure.
+ * Finds tasks by service and stack name, even after managers have deleted them (docs/reference/dispatch/logs-and-engines.md,
+ * 7.16). Pure.
  */
 public final class PastTasks {
 

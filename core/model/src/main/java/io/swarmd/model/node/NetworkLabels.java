@@ -9,7 +9,7 @@ public final class NetworkLabels {
   /** The reason why it does not. */
   public static final String MISSING = "swarmd.network.missing";
 
-  /** Why published ports may not answer on the node; absent otherwise. */
+  /** Why published ports may be unreachable on the node; absent otherwise. */
   public static final String PORTS_MISSING = "swarmd.network.ports.missing";
 
   /** How it encrypts overlay networks on request: {@link #WIREGUARD} or {@link #NONE}. */

@@ -35,7 +35,7 @@ public final class NodeSite {
     return !isIn(LOOPBACK, seen) && own.stream().flatMap(text -> IpAddress.parse(text).stream()).noneMatch(seen::equals);
   }
 
-  /** Whether the address cannot be reached from the internet; false for what is no address. */
+  /** Whether the address is unreachable from the internet; false for an invalid address. */
   public static boolean isPrivate(String address) {
     return IpAddress.parse(address).filter(parsed -> isIn(PRIVATE, parsed)).isPresent();
   }

@@ -28,18 +28,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A one-off command is a temporary job with one task, made from the spec of another service
- * (docs/reference/dispatch/connections.md, 12.9). Its node starts it when a client has connected, and ends it when the client has
- * gone. Pure.
+ * A one-off command is a temporary job with one task, created from another service's spec
+ * (docs/reference/dispatch/connections.md, 12.9). Its node starts it when a client connects, and stops it when the client
+ * disconnects. Pure.
  */
 public final class OneOff {
 
-  /** Its value is the name of the service that the command was made from. */
+  /** Its value is the name of the source service. */
   public static final String LABEL = "swarmd.one-off";
   /** How long a task that is ready waits for its client, and a client for a node. */
   public static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final int LONGEST_NAME = 63;
-  /** With the container's settings, these say what a task is. All others say when tasks run and who sends them traffic. */
+  /** With the container settings, these labels define a task. All others control when tasks run and what traffic they get. */
   private static final Set<String> KEPT = Set.of(Stack.LABEL, SecretVariables.LABEL, PackedFiles.LABEL,
       ServiceOption.BUILT_IMAGE.label(), ServiceOption.REGISTRY_ONLY.label(), ServiceOption.AVOID.label());
 
@@ -49,7 +49,7 @@ public final class OneOff {
     return service.containsLabels(LABEL);
   }
 
-  /** Managers remove such a service by themselves, so the label must never count for one that is meant to last. */
+  /** Managers remove such a service automatically, so the label must never apply to a long-lived one. */
   public static boolean is(ServiceSpec spec) {
     return is(spec.getAnnotations()) && spec.getReplicatedJob().getTotalCompletions() == 1
         && !Schedule.isSet(spec.getAnnotations());
@@ -121,7 +121,7 @@ public final class OneOff {
     return spec.build();
   }
 
-  /** Whether the mount shows files that only some node has. */
+  /** Whether the mount's files are local to a node. */
   public static boolean isOnOneNode(Mount mount) {
     Driver driver = mount.getVolumeOptions().getDriverConfig();
     return mount.getType() == Mount.Type.BIND || (mount.getType() == Mount.Type.VOLUME && !mount.getSource().isEmpty()

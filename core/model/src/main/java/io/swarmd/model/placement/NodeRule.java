@@ -7,10 +7,10 @@ import java.util.function.Predicate;
 /**
  * A rule that a node must pass to run a task, whatever else runs there. {@link NodeRules} has the list.
  *
- * @param asksFor what the task asks for, in the user's words; empty where the failure says it
- * @param failure what is wrong with nodes that fail, in SwarmKit's words where it has the rule too
- * @param cause why a node fails, for rules with several causes, which are counted apart
- * @param detail what exactly is missing on a node that fails
+ * @param asksFor the task's requirement, as the user wrote it; empty if the failure states it
+ * @param failure the message for failing nodes; SwarmKit's text where it has the rule too
+ * @param cause why a node fails, for rules with several causes, which are counted separately
+ * @param detail what exactly a failing node lacks
  */
 public record NodeRule(String asksFor, String failure, Predicate<Node> passes, Function<Node, String> cause,
     Function<Node, String> detail) {

@@ -35,9 +35,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Answers whether a node can run a task (docs/reference/scheduling/nodes.md, section 2). The scheduler, rebalancing, rollouts,
- * start order and warnings all ask here, so a new rule is one more constant. Only the scheduler adds what depends on the node's
- * state and its other tasks. The rules are in the order in which they are checked.
+ * Decides whether a node can run a task (docs/reference/scheduling/nodes.md, section 2). The scheduler, rebalancing, rollouts,
+ * start order and warnings all use it, so a new rule is one more constant. Only the scheduler adds rules that depend on the
+ * node's state and other tasks. The rules are checked in declaration order.
  */
 public enum NodeRules {
 
@@ -60,7 +60,7 @@ public enum NodeRules {
         .setEndpoint(Endpoint.newBuilder().setSpec(service.getSpec().getEndpoint())).build();
   }
 
-  /** Empty if the task asks for nothing of this kind. */
+  /** Empty if the task has no such requirement. */
   public Optional<NodeRule> of(Task task, Optional<Team> team) {
     Annotations labels = task.getServiceAnnotations();
     return switch (this) {
@@ -80,10 +80,10 @@ public enum NodeRules {
       // A stock Docker Engine opens a port on all addresses.
       case HOST_ADDRESSES -> when(HostAddresses.areNamed(labels, task.getEndpoint().getSpec().getPortsList()),
           () -> swarmd("label " + HostAddresses.LABEL));
-      // It asks a registry for every image.
+      // A stock Engine pulls every image from a registry.
       case BUILT_IMAGE -> ServiceOption.BUILT_IMAGE.value(labels).filter(task.getSpec().getContainer().getImage()::equals)
           .map(built -> swarmd("image " + built.replaceFirst("@.*", "") + ", which no registry has"));
-      // And it gives traffic to every task that runs.
+      // A stock Engine routes to every running task.
       case BLUE_GREEN -> when(labels.containsLabels(RolloutPolicy.UPDATE), () -> swarmd("blue-green updates"));
       case VOLUME_COPIES -> when(Sticky.of(labels) == Sticky.MOVE,
           () -> NodeRule.of("swarmd for " + Sticky.LABEL + "=move", "no swarmd that copies volumes", Sticky::copies));
@@ -92,7 +92,7 @@ public enum NodeRules {
           "no swarmd with a Docker Engine", NodeRules::unpacksFolders));
       // A stock Docker Engine would mount files.
       case SECRET_VARIABLES -> when(labels.containsLabels(SecretVariables.LABEL), () -> swarmd("label " + SecretVariables.LABEL));
-      // And it would start the command although nobody can connect to it.
+      // A stock Engine would start the command although no client can attach.
       case ONE_OFF -> when(OneOff.is(labels), () -> swarmd("a one-off command"));
       case DOOR -> when(Door.is(labels), () -> swarmd("a door"));
       // An older release would ignore the label.

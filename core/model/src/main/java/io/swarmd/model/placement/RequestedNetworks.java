@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * The node supports the task's overlay networks and the ports it publishes in ingress mode.
  *
- * @param attachment whether the node asked for the task itself, for a container that it already runs
+ * @param attachment whether the node requested the task itself, for a container that it already runs
  */
 public record RequestedNetworks(List<RequestedNetwork> networks, boolean attachment) {
 

@@ -31,7 +31,7 @@ public final class HostAddresses {
   /**
    * One part of the label.
    *
-   * @param port what it is for; empty when it is for every port that no other part names
+   * @param port the port it applies to; empty for every port that no other part names
    */
   private record Part(IpAddress address, Optional<Chosen> port) {
 

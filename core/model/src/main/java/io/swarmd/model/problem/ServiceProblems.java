@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Decides whether a service needs a look. Pure. */
+/** Detects problems of a service. Pure. */
 public final class ServiceProblems {
 
   /** How long a task may take to start. */
@@ -32,7 +32,7 @@ public final class ServiceProblems {
 
   private final Service service;
   private final boolean isJob;
-  /** Of a job, those of its last run. */
+  /** For a job, those of its last run. */
   private final List<Task> tasks;
   /** Those that should run and do not, apart from those that are lost with their node or held. */
   private final List<Task> missing;

@@ -18,9 +18,9 @@ public final class Webhook {
   public static final String SETTINGS = PREFIX + "settings";
   public static final String STATE = PREFIX + "state";
 
-  /** Discord takes 2,000 characters, and ntfy 4,096 bytes. */
+  /** Discord accepts 2,000 characters, and ntfy 4,096 bytes. */
   private static final int MOST_BYTES = 1800;
-  /** The JSON has each notice whole, also if its line is short, and ntfy refuses a large body. */
+  /** The JSON has each notice in full, even if its line is short, and ntfy rejects a large body. */
   private static final int MOST_NOTICES = 20;
   private static final int MOST_NOTICE_BYTES = 8000;
 
@@ -55,7 +55,7 @@ public final class Webhook {
         .collect(Collectors.joining("\n"));
   }
 
-  /** Other managers may have failed since the problem began, so its end names none. */
+  /** Other managers may have failed since the problem began, so its resolution names none. */
   private static String endedSubject(Problem problem) {
     return problem.getKind().equals(ProblemRules.MANAGERS) ? "the managers" : subject(problem);
   }

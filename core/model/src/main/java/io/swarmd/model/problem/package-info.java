@@ -1,2 +1,2 @@
-/** What needs a look, for the web UI and the webhook. */
+/** Problem detection for the web UI and the webhook. */
 package io.swarmd.model.problem;

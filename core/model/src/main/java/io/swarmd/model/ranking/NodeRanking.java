@@ -95,7 +95,7 @@ public record NodeRanking(String serviceId, long specVersion, Placement placemen
     /** Reads {@code LABEL} or {@code LABEL=VALUE}, also as constraints have it; empty when it is neither. */
     public static Optional<Avoided> parse(String text) {
       Matcher parts = LABEL.matcher(text);
-      // Who writes "true", as for the other options, has not named a label.
+      // "true", as used for the other options, is not a label name.
       return !parts.matches() || text.strip().equalsIgnoreCase("true") ? Optional.empty()
           : label(parts.group(1)).map(label -> new Avoided(label, Optional.ofNullable(parts.group(2))));
     }
@@ -116,14 +116,14 @@ public record NodeRanking(String serviceId, long specVersion, Placement placemen
       return branch.equals(AVOIDED);
     }
 
-    /** One task is too many where others could take it. */
+    /** Even one task is too many if other nodes could run it. */
     @Override
     public int fullness(String branch, int tasksOfService) {
       return isLast(branch) && tasksOfService > 0 ? Integer.MAX_VALUE : 0;
     }
   }
 
-  /** What tasks do to a node, as far as it counts here. */
+  /** A node's task load, as used for ranking. */
   public interface Usage {
 
     /** Failures of a version of a service on this node; 0 while they are few. */
@@ -135,7 +135,7 @@ public record NodeRanking(String serviceId, long specVersion, Placement placemen
     /** All tasks that are meant to run here. */
     int active();
 
-    /** The reserved share of the processors or the memory, whichever is larger. */
+    /** The reserved share of CPU or memory, whichever is larger. */
     double reservedShare();
   }
 

@@ -40,7 +40,7 @@ public record NewField(FieldDescriptor field, Release since, Meanwhile meanwhile
 
   /** What the leader does with a write of the field while some manager does not know it. */
   public enum Meanwhile {
-    /** It refuses the write. */
+    /** It rejects the write. */
     REFUSE,
     /** It writes the object without the field, and so works as the older release did. */
     DROP,
@@ -116,7 +116,7 @@ public record NewField(FieldDescriptor field, Release since, Meanwhile meanwhile
     return !hasSameValue(before, after) || field.hasPresence() && before.hasField(field) != after.hasField(field);
   }
 
-  /** Whether a change of the field may be left out. An empty message says no more than an absent one. */
+  /** Whether a change of the field may be dropped. An empty message is equivalent to an absent one. */
   public boolean mayBeDropped(Message before, Message after) {
     return meanwhile == Meanwhile.DROP || hasSameValue(before, after);
   }

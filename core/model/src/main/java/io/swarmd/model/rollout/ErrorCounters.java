@@ -18,7 +18,7 @@ import java.util.regex.PatternSyntaxException;
  */
 public record ErrorCounters(int port, String path, Counter bad, Counter all) {
 
-  /** The value of the label that takes the counts of the doors, and what it stands for. */
+  /** The label value that selects the proxies' counters, and its parsed form. */
   public static final String ROUTE = "route";
   private static final int MAX_REGEX_STEPS = 1_000_000;
   private static final ErrorCounters OF_DOORS = new ErrorCounters(0, "", new Counter("", List.of()), new Counter("", List.of()));
@@ -53,7 +53,7 @@ public record ErrorCounters(int port, String path, Counter bad, Counter all) {
         : Optional.ofNullable(service.getLabelsMap().get(RolloutPolicy.ERRORS)).flatMap(ErrorCounters::parse);
   }
 
-  /** Whether doors count for the service, so that its tasks need no page. */
+  /** Whether proxies count the service's requests, so its tasks need no metrics endpoint. */
   public static boolean areOfDoors(Annotations service) {
     return service.getLabelsOrDefault(RolloutPolicy.ERRORS, "").strip().equals(ROUTE);
   }

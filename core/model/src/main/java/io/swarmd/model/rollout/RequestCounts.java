@@ -9,19 +9,19 @@ public interface RequestCounts {
   /** Knows no task. */
   RequestCounts NONE = taskId -> Optional.empty();
 
-  /** Both count from the start of the task's program, so they only go down when that begins to count anew. */
+  /** Both count from the start of the task's process, so they decrease only on a counter reset. */
   record Counts(long bad, long all) {
 
     public Counts plus(Counts more) {
       return new Counts(bad + more.bad, all + more.all);
     }
 
-    /** By how much they rose. If they fell, the program began to count anew. */
+    /** The increase. A decrease means a counter reset. */
     public Counts since(Counts before) {
       return all < before.all || bad < before.bad ? this : new Counts(bad - before.bad, all - before.all);
     }
   }
 
-  /** Empty if the task's counters were not reported of late. */
+  /** Empty if the task's counters were not reported recently. */
   Optional<Counts> of(String taskId);
 }

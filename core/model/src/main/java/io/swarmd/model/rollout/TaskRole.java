@@ -9,7 +9,7 @@ import java.util.Collections;
 /** The role of a task in its service's rollout. Pure. */
 public enum TaskRole {
 
-  /** It gets traffic and is no canary. All tasks of other services are. */
+  /** It gets traffic and is not a canary. The role of all tasks of services without a rollout. */
   SERVING,
   /** It gets traffic, and runs the version that waits for its promotion. */
   CANARY,
@@ -17,7 +17,7 @@ public enum TaskRole {
   NEXT,
   /** Blue-green: it is of the old set, which gets no traffic and stays for a rollback. */
   KEPT,
-  /** Blue-green: its set is over, so it is about to be removed. */
+  /** Blue-green: its set is retired, so it is about to be removed. */
   DROPPED;
 
   public static TaskRole of(Service service, Task task) {

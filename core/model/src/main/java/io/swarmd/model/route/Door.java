@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The service whose tasks are the doors: HAProxy, which the agent of its node starts and configures (docs/reference/routes.md,
+ * The service whose tasks are the proxies: HAProxy, which the agent of its node starts and configures (docs/reference/routes.md,
  * 2). Pure.
  */
 public final class Door {
@@ -32,7 +32,7 @@ public final class Door {
   /** HAProxy cannot add backends while it runs, so it starts with this many. */
   public static final int MOST_ROUTES = 1000;
 
-  /** A replaced door keeps its WebSockets this long. */
+  /** A replaced proxy keeps its WebSockets this long. */
   private static final Duration GRACE = Duration.ofHours(1);
   private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
 
@@ -46,7 +46,7 @@ public final class Door {
     return is(task.getServiceAnnotations());
   }
 
-  /** Whether the task is a door that takes connections. */
+  /** Whether the task is a proxy that accepts connections. */
   public static boolean isOpen(Task task) {
     return is(task) && task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task);
   }

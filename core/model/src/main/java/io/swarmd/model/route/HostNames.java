@@ -35,7 +35,7 @@ public final class HostNames {
     return isWildcard(text) ? WILDCARD + domain : domain;
   }
 
-  /** Java follows the older standard, which turns these letters into others than browsers do. */
+  /** Java follows the older IDNA standard, which maps these letters differently from browsers. */
   private static String ascii(String name) {
     if (name.matches("(?s).*[\u00df\u03c2\u200c\u200d].*")) {
       throw new IllegalArgumentException("write '" + VisibleText.value(name) + "' in its ASCII form, which begins with xn--");
@@ -62,7 +62,7 @@ public final class HostNames {
         || Stream.of(".test", ".localhost", ".internal", ".local", ".lan", ".home.arpa").anyMatch(host::endsWith);
   }
 
-  /** Whether a name of the access policy stands for the host. There, a wildcard has all names below it, however deep. */
+  /** Whether a name in the access policy matches the host. There, a wildcard matches subdomains at any depth. */
   public static boolean includes(String allowed, String host) {
     return allowed.equals(host) || (isWildcard(allowed) && host.endsWith("." + domain(allowed)));
   }

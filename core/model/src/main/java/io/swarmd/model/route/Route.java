@@ -134,7 +134,7 @@ public record Route(String host, int port, String path, boolean strip, boolean p
 
   private void checkOptions() {
     require(!strip || path.lastIndexOf('/') == 0, "strip needs a path with one part, as in " + host + "/api");
-    // Applications take /%61dmin for /admin.
+    // Applications treat /%61dmin as /admin.
     require(users.isEmpty() || path.isEmpty(), "users= protects whole hosts only, as a path can be written in many ways: give "
         + path + " a host name of its own");
     require(!plain || cert.isEmpty(), "plain has no TLS, so it cannot have cert=");
@@ -153,7 +153,7 @@ public record Route(String host, int port, String path, boolean strip, boolean p
     return new Route(host, otherPort, path, strip, plain, h2c, redirect, otherCert, otherUsers);
   }
 
-  /** As the label has it. */
+  /** In label syntax. */
   @Override
   public String toString() {
     return Stream.of(host + (port == 0 ? "" : ":" + port) + path, strip ? STRIP : "", plain ? PLAIN : "", h2c ? H2C : "",

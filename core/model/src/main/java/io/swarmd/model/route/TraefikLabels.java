@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads the routes of a service from Traefik's labels (docs/reference/routes.md, 5). What it does not understand may be what
- * protects the service, also from another of its routers. So it takes all routers or none. Pure.
+ * Reads a service's routes from Traefik's labels (docs/reference/routes.md, 5). An unsupported setting may protect the service,
+ * even from another of its routers, so either all routers are accepted or none. Pure.
  */
 public final class TraefikLabels {
 
@@ -30,7 +30,7 @@ public final class TraefikLabels {
   private static final List<String> FOR_HTTP = List.of("web", "http");
   private static final List<String> FOR_HTTPS = List.of("websecure", "web-secure", "https");
 
-  /** Traefik reads the names of its labels without case. */
+  /** Traefik's label names are case-insensitive. */
   private final Map<String, String> labels = new TreeMap<>();
 
   private TraefikLabels(Annotations service) {
@@ -103,7 +103,7 @@ public final class TraefikLabels {
     return named.orElse(own.isEmpty() ? "" : own.getFirst());
   }
 
-  /** Also checks the other middlewares. Doors redirect to HTTPS anyway, and a client does not depend on compression. */
+  /** Also checks the other middlewares. Proxies redirect to HTTPS anyway, and a client does not depend on compression. */
   private boolean strips(String router, String path) {
     boolean strips = false;
     for (String name : items(router + "middlewares")) {
@@ -123,7 +123,7 @@ public final class TraefikLabels {
     throw new IllegalArgumentException(VisibleText.value(what) + " is not understood");
   }
 
-  /** An empty part is not asked for. */
+  /** An empty part is unconstrained. */
   private record Match(String host, String path) {
 
     Match and(Match other) {

@@ -1,2 +1,2 @@
-/** Host names that lead to services, and the doors that serve them (docs/reference/routes.md). */
+/** Host names routed to services, and the proxies that serve them (docs/reference/routes.md). */
 package io.swarmd.model.route;

@@ -14,9 +14,9 @@ import java.util.Optional;
  * Interprets the replica count that a client sends, so that deploys do not undo scaling (docs/reference/orchestration/scaling.md,
  * 22.3). Pure.
  *
- * @param spec the client's, with the count that it means. Bounds are not applied yet: a change of them alone stays no update.
- * @param count what the service gets; of no meaning without a status
- * @param status empty for a service that is not scaled by load
+ * @param spec the client's, with the intended count. Bounds are not applied yet, so changing only them starts no update.
+ * @param count the resulting count; meaningless without a status
+ * @param status empty if the service is not autoscaled
  * @param warning for the client; empty if there is none
  */
 public record RequestedReplicas(ServiceSpec spec, long count, Optional<ScalingStatus> status, String warning) {
@@ -27,7 +27,7 @@ public record RequestedReplicas(ServiceSpec spec, long count, Optional<ScalingSt
       long asked = spec.getReplicated().getReplicas();
       long count = asked == 0 ? 0 : scaling.bounded(asked);
       ScalingStatus status = noted(ScalingStatus.getDefaultInstance(), source, asked).build();
-      // Many clients send 1 where their user has said nothing.
+      // Many clients send 1 by default.
       return new RequestedReplicas(spec, count, Optional.of(status), asked == 1 ? "" : warning(spec, scaling, asked, count));
     }).orElseGet(() -> asItIs(spec, Optional.empty()));
   }
@@ -44,7 +44,7 @@ public record RequestedReplicas(ServiceSpec spec, long count, Optional<ScalingSt
     }
     long present = stored.getSpec().getReplicated().getReplicas();
     long sent = spec.getReplicated().getReplicas();
-    // At 0 nothing is scaled, so there is no fight.
+    // Autoscaling is off at 0, so there is no conflict.
     boolean asBefore = source == CountSource.COUNT_OF_FILE && before.hasFileCount() && before.getFileCount() == sent
         && sent != 0 && present != 0;
     long asked = asBefore || source == CountSource.COUNT_NOT_GIVEN ? present : sent;
@@ -63,7 +63,7 @@ public record RequestedReplicas(ServiceSpec spec, long count, Optional<ScalingSt
     return new RequestedReplicas(withCount(spec, asked), count, Optional.of(status.build()), warning);
   }
 
-  /** While some manager does not know scaling by load, the count is left to clients and helpers. */
+  /** While some manager lacks autoscaling, the count is left to clients and helpers. */
   public static RequestedReplicas unscaled(ServiceSpec spec) {
     return asItIs(spec, Optional.empty());
   }

@@ -36,7 +36,7 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
   /** A task may use many times what it reserves. */
   private static final int MOST_PERCENT = 10_000;
 
-  /** Whether labels of the service ask for scaling, readable or not. */
+  /** Whether the service has scaling labels, valid or not. */
   public static boolean isSet(Annotations service) {
     return isOurs(service) || isOfHelper(service);
   }
@@ -47,7 +47,7 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
         || service.containsLabels(ScalingTarget.Kind.CPU.label()) || service.containsLabels(ScalingTarget.Kind.MEMORY.label());
   }
 
-  /** Whether only the labels of docker-swarm-autoscaler ask for it. */
+  /** Whether only docker-swarm-autoscaler's labels enable it. */
   public static boolean isOfHelper(Annotations service) {
     return Boolean.parseBoolean(service.getLabelsOrDefault(HELPER, "")) && !isOurs(service);
   }
@@ -153,7 +153,7 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
     return number;
   }
 
-  /** Returns the annotations of a service without any label that asks for scaling. */
+  /** Returns a service's annotations without scaling labels. */
   public static Annotations without(Annotations service) {
     Annotations.Builder plain = service.toBuilder().removeLabels(HELPER).removeLabels(HELPER_MIN).removeLabels(HELPER_MAX);
     LABELS.forEach(plain::removeLabels);

@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 /** Decides how many tasks a service needs for its load (docs/reference/orchestration/scaling.md, 22.2). Pure. */
 public final class ScalingRule {
 
-  /** From one decision to the next. */
+  /** The interval between decisions. */
   public static final Duration PERIOD = Duration.ofSeconds(15);
-  /** What a task uses while it starts says nothing of the load. */
+  /** Usage during startup does not reflect the load. */
   public static final Duration WARM_UP = Duration.ofSeconds(30);
   /** How far the use may be from the target, as a share of the target. */
   static final double TOLERANCE = 0.1;
@@ -30,11 +30,11 @@ public final class ScalingRule {
   public record Count(Instant at, long tasks) {}
 
   /**
-   * What a leader remembers of a service.
+   * The leader's state for a service.
    *
-   * @param count what the last decision left; another count was set by somebody else
-   * @param answers what the load has asked for lately
-   * @param grownFrom the counts before recent growth
+   * @param count the last decision's count; any other was set externally
+   * @param answers recent recommendations
+   * @param grownFrom the counts before recent scale-ups
    */
   public record Memory(long count, List<Count> answers, List<Count> grownFrom) {
 
@@ -44,7 +44,7 @@ public final class ScalingRule {
   /**
    * A decision.
    *
-   * @param percent what a task uses of the resource that has decided
+   * @param percent per-task usage of the deciding resource
    * @param memory for the next decision, once the count is stored
    */
   public record Decision(long count, Reason reason, Cause cause, double percent, boolean ofRequests, Memory memory) {}
@@ -58,7 +58,7 @@ public final class ScalingRule {
    * @param updating whether an update runs or is paused
    */
   public static Decision decide(Scaling scaling, long present, List<Load> loads, boolean updating, Memory before, Instant now) {
-    // A count that is new to this leader stands for five minutes, like an answer: it was set by hand, or by the leader before.
+    // A count new to this leader holds for five minutes, like a recommendation: it was set manually or by the previous leader.
     Memory known = before.count == present ? before : new Memory(present, List.of(new Count(now, present)), List.of());
     Answer answer = loads.stream().map(load -> new Answer(load, needed(load, present)))
         .max(Comparator.comparingLong(Answer::tasks).thenComparingDouble(one -> one.load.percent() / one.load.target().percent()))
@@ -80,7 +80,7 @@ public final class ScalingRule {
         new Memory(count, answers, count > present ? plus(grownFrom, new Count(now, present)) : grownFrom));
   }
 
-  /** Where metrics are missing, each direction assumes what makes its step smaller; but silence must not stop growth. */
+  /** Missing metrics are assumed to dampen the step in either direction, but must not prevent scaling up. */
   private static long needed(Load load, long present) {
     double ratio = load.percent() / load.target().percent();
     if (load.measured() == 0 || Math.abs(ratio - 1) <= TOLERANCE) {

@@ -7,7 +7,7 @@ import io.swarmd.api.v1.CountChange.Cause;
 /**
  * The target usage of one resource per task.
  *
- * @param percent of its reservation, else of its limit, else of one processor; for requests, their number in a second
+ * @param percent of its reservation, else of its limit, else of one CPU; for requests, the rate per second
  */
 public record ScalingTarget(Kind kind, int percent) {
 
@@ -37,7 +37,7 @@ public record ScalingTarget(Kind kind, int percent) {
       return cause;
     }
 
-    /** In processors or bytes; 0 if it is not set. */
+    /** In CPUs or bytes; 0 if not set. */
     double amount(Resources resources) {
       return switch (this) {
         case CPU -> resources.getNanoCpus() / NANO_CPUS;
@@ -55,7 +55,7 @@ public record ScalingTarget(Kind kind, int percent) {
       };
     }
 
-    /** What 100% is, in processors or bytes; 0 for memory without a reservation and a limit. */
+    /** The value of 100%, in CPUs or bytes; 0 for memory without a reservation or limit. */
     public double whole(ResourceRequirements resources) {
       double reserved = amount(resources.getReservations());
       double set = reserved > 0 ? reserved : amount(resources.getLimits());

@@ -8,10 +8,10 @@ import java.util.Optional;
 public interface TaskUse {
 
   /**
-   * A value that was not measured is NaN.
+   * An unmeasured value is NaN.
    *
-   * @param cpus 1 is one processor
-   * @param requests in a second, from doors
+   * @param cpus 1 is one CPU
+   * @param requests per second, from proxies
    */
   record Use(double cpus, double memoryBytes, double requests) {
 

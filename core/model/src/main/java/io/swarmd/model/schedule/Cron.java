@@ -77,7 +77,7 @@ public final class Cron {
     }
   }
 
-  /** Reads a length of time such as {@code 1h30m}, of at least a second. */
+  /** Parses a duration such as {@code 1h30m}, of at least a second. */
   public static Duration span(String text) {
     String span = text.strip();
     try {
@@ -88,7 +88,7 @@ public final class Cron {
         }
       }
     } catch (DateTimeParseException tooLong) {
-      // Has more digits than anybody means.
+      // The number is too large.
     }
     throw new InvalidScheduleException("'" + span + "' is not a duration: write one such as 90s, 10m or 1h30m");
   }
@@ -114,7 +114,7 @@ public final class Cron {
     Optional<Instant> found = next(after, since).filter(first -> !first.isAfter(until));
     long low = after.getEpochSecond();
     long high = until.getEpochSecond();
-    // The first time after a moment never decreases, so the last one is found by halves, however many there are.
+    // The next time is monotonic, so a binary search finds the last one, however many there are.
     while (found.isPresent() && high - low > 1) {
       long middle = low + (high - low) / 2;
       Optional<Instant> later = next(Instant.ofEpochSecond(middle), since).filter(next -> !next.isAfter(until));

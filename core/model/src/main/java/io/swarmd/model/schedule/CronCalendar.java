@@ -42,7 +42,7 @@ final class CronCalendar {
     }
     ZoneOffsetTransition last = rules.previousTransition(earliest.plusNanos(1));
     if (last != null && last.isGap() && last.getInstant().equals(earliest)) {
-      // What was skipped comes now.
+      // A skipped time fires now.
       local = last.getDateTimeBefore();
     }
     return fields.from(local).map(time -> instant(time, rules));

@@ -21,7 +21,7 @@ record CronFields(long seconds, long minutes, long hours, long days, long months
 
   private static final Pattern PART = Pattern.compile("(\\*|\\?|[a-z0-9]+)(?:-([a-z0-9]+))?(?:/(\\d{1,4}))?");
 
-  /** What may stand in a field. */
+  /** The valid values of a field. */
   private enum Field {
     SECONDS(0, 59), MINUTES(0, 59), HOURS(0, 23), DAYS(1, 31),
     MONTHS(1, 12, "jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"),

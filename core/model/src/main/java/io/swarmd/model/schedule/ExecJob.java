@@ -51,12 +51,12 @@ public record ExecJob(String name, Schedule schedule, TaskCommand command, boole
     return Schedule.runsImage(service, IMAGE);
   }
 
-  /** The jobs that can be read, by name. */
+  /** The valid jobs, by name. */
   public static List<ExecJob> of(ServiceSpec spec) {
     return read(spec, warning -> { });
   }
 
-  /** What is wrong with the labels. That is no reason to refuse the service. */
+  /** Problems with the labels. The service is accepted anyway. */
   public static List<String> warnings(ServiceSpec spec) {
     List<String> warnings = new ArrayList<>();
     read(spec, warnings::add);
@@ -81,7 +81,7 @@ public record ExecJob(String name, Schedule schedule, TaskCommand command, boole
     return List.copyOf(jobs);
   }
 
-  /** By job and key. A label of the container counts before the same one of the service. */
+  /** By job and key. A container label overrides the same service label. */
   private static Map<String, Map<String, String>> settings(ServiceSpec spec, Consumer<String> warnings) {
     Map<String, String> labels = new TreeMap<>(spec.getAnnotations().getLabelsMap());
     labels.putAll(spec.getTask().getContainer().getLabelsMap());
@@ -186,7 +186,7 @@ public record ExecJob(String name, Schedule schedule, TaskCommand command, boole
     return words.isEmpty() || words.getFirst().isEmpty() ? List.of() : words;
   }
 
-  /** Returns the place after the word. */
+  /** Returns the index after the word. */
   private static int readWord(String line, int start, StringBuilder word) {
     char first = line.charAt(start);
     boolean quoted = "\"'`".indexOf(first) >= 0;

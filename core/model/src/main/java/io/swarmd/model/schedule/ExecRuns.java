@@ -25,12 +25,12 @@ public final class ExecRuns {
     return ID_PREFIX + serviceId;
   }
 
-  /** Empty for a resource that users have made. */
+  /** Empty for a user-created resource. */
   public static Optional<String> serviceId(Resource stored) {
     return Optional.of(stored.getId()).filter(id -> id.startsWith(ID_PREFIX)).map(id -> id.substring(ID_PREFIX.length()));
   }
 
-  /** What is stored of a job; only its name if nothing is. */
+  /** A job's stored state; only its name if there is none. */
   public static ScheduledCommand of(String name, Optional<Resource> stored) {
     return stored.map(ExecRuns::read).orElse(List.of()).stream().filter(command -> command.getName().equals(name)).findFirst()
         .orElseGet(() -> ScheduledCommand.newBuilder().setName(name).build());

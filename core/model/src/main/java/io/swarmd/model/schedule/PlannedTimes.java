@@ -18,7 +18,7 @@ public record PlannedTimes(ScheduledRuns noted, Optional<Instant> due, Optional<
   /** What is stored while a helper runs the schedule. */
   public static final ScheduledRuns LEFT_TO_HELPER = ScheduledRuns.newBuilder().setLeftToHelper(true).build();
 
-  /** The clock was wrong when a time that lies further ahead was written. */
+  /** A stored time further in the future was written with a wrong clock. */
   private static final Duration FURTHEST_AHEAD = Duration.ofHours(1);
 
   public static PlannedTimes of(ScheduledRuns stored, Schedule schedule, Instant now) {
@@ -31,7 +31,7 @@ public record PlannedTimes(ScheduledRuns noted, Optional<Instant> due, Optional<
     return new PlannedTimes(runs.build(), due, schedule.times().next(planned.isAfter(now) ? planned : now, since));
   }
 
-  /** Begins anew with another schedule, and forgets times that a wrong clock has left. */
+  /** Resets when the schedule changes, and drops times written with a wrong clock. */
   private static ScheduledRuns.Builder upToDate(ScheduledRuns stored, Schedule schedule, Instant now) {
     ScheduledRuns.Builder runs = stored.toBuilder().setSchedule(schedule.text()).clearLeftToHelper();
     boolean anew = !stored.getSchedule().equals(schedule.text()) || stored.getLeftToHelper();

@@ -17,9 +17,9 @@ import java.util.Set;
  * The schedule from a service's labels (docs/services/schedules.md): ours, or those of swarm-cronjob.
  *
  * @param text identifies the schedule
- * @param replaces whether a run ends the one before it, if that still goes on; otherwise the new one is left out
+ * @param replaces whether a run stops a previous one still in progress; otherwise the new one is skipped
  * @param late how late a missed run may start
- * @param replicas for services that are not jobs, if a label says how many tasks a run has
+ * @param replicas for services that are not jobs, if a label sets the tasks per run
  * @param ofHelper whether swarm-cronjob may be running too
  */
 public record Schedule(String text, Cron times, boolean replaces, Duration late, OptionalLong replicas, boolean ofHelper) {
@@ -30,7 +30,7 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
   public static final String LATE = "swarmd.schedule.late";
 
   static final Duration DEFAULT_LATE = Duration.ofHours(1);
-  /** A busy manager needs a moment, too. */
+  /** Allows for a busy manager. */
   private static final Duration LEAST_LATE = Duration.ofMinutes(1);
   private static final String REPLACE = "replace";
   private static final String SKIP = "skip";
@@ -49,7 +49,7 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
     }
   }
 
-  /** Whether labels of the service ask for a schedule, readable or not. */
+  /** Whether the service has schedule labels, valid or not. */
   public static boolean isSet(Annotations service) {
     return isOurs(service) || isOfHelper(service);
   }
@@ -78,7 +78,7 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
   public static boolean runsImage(Service service, String ending) {
     boolean runs = !service.getSpec().hasReplicated() || service.getSpec().getReplicated().getReplicas() > 0;
     String image = service.getSpec().getTask().getContainer().getImage();
-    // Each change of a service asks this, so most names are not parsed.
+    // Called on every service change, so most names are not parsed.
     return runs && image.contains(ending.substring(1)) && !ServiceOption.STOPPED.isOn(service.getSpec())
         && ImageName.of(image).path().endsWith(ending);
   }

@@ -14,19 +14,19 @@ public sealed interface DataHome permits SlotHome, VolumeHome {
   /** Id and name of its resource. */
   String id();
 
-  /** Empty while the next task decides. */
+  /** Empty until the next task's placement sets it. */
   String nodeId();
 
   /** The node's name when this was stored, for the time after its removal. */
   String nodeName();
 
-  /** What the node has, as the error of a waiting task says it. */
+  /** Describes the node's data, for a pending task's error. */
   String contents();
 
   /** The resource to store, with the version of the one that it replaces. */
   Resource resource(Optional<Resource> stored);
 
-  /** Whether the next task decides. */
+  /** Whether it is unpinned, so the next task's placement sets it. */
   default boolean isForgotten() {
     return nodeId().isEmpty();
   }

@@ -58,7 +58,7 @@ public record SlotHome(String serviceId, long slot, String nodeId, String nodeNa
     return "its data";
   }
 
-  /** What the ids and names of all resources of the service begin with. */
+  /** The id and name prefix of all the service's resources. */
   public static String prefix(String serviceId) {
     return KIND + "." + serviceId + ".";
   }
@@ -74,8 +74,8 @@ public record SlotHome(String serviceId, long slot, String nodeId, String nodeNa
   }
 
   /**
-   * Names the data that a slot has now. It stays when the data moves. It changes when the slot begins anew without its data:
-   * after it was forgotten, or after its resource was deleted. A copy with another id may be the last one of that data.
+   * Identifies a slot's current data. It is stable when the data moves, and changes when the slot starts over without its data:
+   * after it was forgotten, or its resource deleted. A copy with another id may be the last one of that data.
    */
   public static String dataId(Resource stored) {
     return WireTime.instant(stored.getMeta().getCreatedAt()) + "/" + stored.getAnnotations().getLabelsOrDefault(FORGOTTEN_AT, "");
@@ -126,7 +126,7 @@ public record SlotHome(String serviceId, long slot, String nodeId, String nodeNa
     return new SlotHome(serviceId, slot, "", "");
   }
 
-  /** The resource of a slot that a user gives this node. What is there counts as other data than the slot had. */
+  /** The resource of a slot that a user pins to this node. The data there gets a new data id. */
   public Resource given(Resource stored) {
     return resource(Optional.of(forgotten().resource(Optional.of(stored))));
   }

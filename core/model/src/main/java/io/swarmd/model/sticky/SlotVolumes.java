@@ -37,8 +37,8 @@ public final class SlotVolumes {
   }
 
   /**
-   * Such as {@code db.2.var-lib-data.5d41402a}. The end keeps apart targets that read alike here, and services that had the same
-   * name one after the other. Users' data is found by these names: they must never change.
+   * Such as {@code db.2.var-lib-data.5d41402a}. The hash distinguishes targets that look alike here, and successive services with
+   * the same name. Users' data is found by these names: they must never change.
    */
   private static String name(Task task, String target) {
     String path = plainPath(target);

@@ -26,7 +26,7 @@ public enum Sticky {
   OFF,
   /** A slot returns to the node that has its data, and waits for it. */
   STAY,
-  /** The same, but the data goes along when that node is drained. */
+  /** The same, but the data is moved when that node is drained. */
   MOVE;
 
   public static final String LABEL = "swarmd.sticky";
@@ -63,7 +63,7 @@ public enum Sticky {
     };
   }
 
-  /** The task with this value of the label. It may have been made before its service got it. */
+  /** The task with this label value. It may predate its service's label. */
   public Task in(Task task) {
     if (of(task.getServiceAnnotations()) == this) {
       return task;
@@ -121,7 +121,7 @@ public enum Sticky {
         ? Optional.of(ServiceOption.REBALANCE.label() + " would take tasks away from their data") : Optional.empty();
   }
 
-  /** Whether the service has more than one replica, or may get more by itself. */
+  /** Whether the service has several replicas, or may scale up automatically. */
   public static boolean hasSeveralSlots(ServiceSpec spec) {
     return Long.compareUnsigned(spec.getReplicated().getReplicas(), 1) > 0 || Scaling.isSet(spec.getAnnotations());
   }

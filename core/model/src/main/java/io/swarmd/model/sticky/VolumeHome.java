@@ -13,13 +13,14 @@ import java.util.Optional;
 import java.util.zip.CRC32;
 
 /**
- * The node that has a local volume or a data folder. It goes by the name, so it outlives services, and all that mount the volume
- * share it (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.8). The values are the labels of a resource. Pure.
+ * The node that has a local volume or a data directory. It is keyed by name, so it outlives services and is shared by all that
+ * mount the volume (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.8). The values are the labels of a
+ * resource. Pure.
  *
  * @param name as {@link VolumeNames} gives it
- * @param movesTo the node that the volume is to be copied to while its own is drained; else empty
- * @param carrier the task that copies it; empty if none was assigned since a task last went to the home
- * @param generation changes when a user sets or forgets the node, as the data there is then other data
+ * @param movesTo the node to copy the volume to while its own is drained; else empty
+ * @param carrier the task that copies it; empty if none was assigned since a task was last placed on the home
+ * @param generation changes when a user sets or clears the node, as the data is then different
  */
 public record VolumeHome(String name, String nodeId, String nodeName, String movesTo, String carrier, String generation)
     implements DataHome {
@@ -41,7 +42,7 @@ public record VolumeHome(String name, String nodeId, String nodeName, String mov
     return new VolumeHome(name, "", "", "", "", "");
   }
 
-  /** Id and name of the volume's resource. The sum keeps apart names that differ in case only, which the store does not. */
+  /** Id and name of the volume's resource. The hash distinguishes names that differ only in case, which the store does not. */
   public static String id(String name) {
     CRC32 sum = new CRC32();
     sum.update(name.getBytes(StandardCharsets.UTF_8));
@@ -70,7 +71,7 @@ public record VolumeHome(String name, String nodeId, String nodeName, String mov
         + stored.getAnnotations().getLabelsOrDefault(GENERATION, "");
   }
 
-  /** Whether the data goes by the name of its volume, and not by a slot. */
+  /** Whether the data is identified by volume name, not by slot. */
   public static boolean isDataId(String dataId) {
     return dataId.startsWith(DATA_ID_PREFIX);
   }

@@ -22,7 +22,7 @@ import java.util.stream.LongStream;
 
 /**
  * The names by which mounts find their homes (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.8). A volume has
- * its own. A folder has {@code STACK:PATH}, so that it binds no other stack that mounts the same path. Pure.
+ * its own. A directory has {@code STACK:PATH}, so that it binds no other stack that mounts the same path. Pure.
  */
 public final class VolumeNames {
 
@@ -48,7 +48,7 @@ public final class VolumeNames {
     return name.contains(":");
   }
 
-  /** The path of a folder; else the name itself. */
+  /** The path of a directory; else the name itself. */
   public static String source(String name) {
     return name.substring(name.indexOf(':') + 1);
   }
@@ -58,13 +58,13 @@ public final class VolumeNames {
     return (isFolder(name) ? "directory " : "volume ") + source(name);
   }
 
-  /** What decides which team owns it. */
+  /** The annotations that determine the owning team. */
   public static Annotations owner(String name) {
     return (isFolder(name) ? Annotations.newBuilder().putLabels(Stack.LABEL, name.substring(0, name.indexOf(':')))
         : Annotations.newBuilder().setName(name)).build();
   }
 
-  /** Whether a volume with this driver is on the disk of its node. A device is not, unless it is a folder that is bound. */
+  /** Whether a volume with this driver is on the disk of its node. A device is not, unless it is a directory that is bound. */
   public static boolean isLocal(String driver, Map<String, String> options) {
     return (driver.isEmpty() || driver.equals("local"))
         && (!options.containsKey("device") || options.getOrDefault("o", "").matches("(.*,)?r?bind(,.*)?"));
@@ -98,8 +98,8 @@ public final class VolumeNames {
   }
 
   /**
-   * Whether a home counts for this mount. Global services have a volume on each node, and so have several sticky slots that
-   * write to one name.
+   * Whether a home applies to this mount. Global services have a volume on each node, as do several sticky slots that write to
+   * one name.
    */
   public static boolean followsHome(Mount mount, ServiceSpec service) {
     Driver driver = mount.getVolumeOptions().getDriverConfig();
@@ -112,7 +112,7 @@ public final class VolumeNames {
     return mount.getVolumeOptions().getLabelsOrDefault(LABEL, "").equalsIgnoreCase("false");
   }
 
-  /** The names whose homes count for a service. */
+  /** The names whose homes apply to a service. */
   public static List<String> of(ServiceSpec service) {
     return service.getTask().getContainer().getMountsList().stream().filter(mount -> followsHome(mount, service))
         .flatMap(mount -> mounted(mount, service).stream()).distinct().toList();

@@ -14,7 +14,7 @@ public final class ShownTask {
 
   /** The task outlives its node, so it stores the node's name; it is small enough to do so on every manager. */
   public static final String REMOVED_NODE = "swarmd.removed-node";
-  /** What nodes say as long as they have nothing else to say. */
+  /** The default status message of nodes. */
   private static final String PREPARING = "preparing";
   /** The default time that a task may take to stop. */
   public static final Duration GRACE = Duration.ofSeconds(10);
@@ -34,10 +34,10 @@ public final class ShownTask {
   }
 
   /**
-   * The task's error, how far its image has come, or the time when the task will be killed if it is being stopped; empty when
-   * there is none of these. Nobody knows any of them of a task that has not ended on a node that is down, so it says only that.
+   * The task's error, its image transfer progress, or when it will be killed if it is stopping; otherwise empty. These are
+   * unknown for an unfinished task on a down node, so it reports only that.
    *
-   * @param isDown takes the id of a node. It may cost a call, so it is asked only about tasks that have something to say.
+   * @param isDown takes a node id. It may cost an RPC, so it is called only for tasks with something to report.
    */
   public static String error(Task task, Predicate<String> isDown, Instant now) {
     String note = note(task, now);

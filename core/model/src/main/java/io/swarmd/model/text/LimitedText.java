@@ -1,6 +1,6 @@
 package io.swarmd.model.text;
 
-/** Ends a match that backtracks without end. Nothing else can stop its thread. */
+/** Aborts a match with runaway backtracking. Nothing else can stop its thread. */
 public final class LimitedText implements CharSequence {
 
   private final String text;

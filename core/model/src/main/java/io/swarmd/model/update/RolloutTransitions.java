@@ -18,7 +18,7 @@ public final class RolloutTransitions {
 
   private RolloutTransitions() {}
 
-  /** The spec as it is stored: the label that promotes is an order, which must not promote later versions too. */
+  /** The spec to store: the promote label is a one-time command, which must not promote later versions too. */
   public static ServiceSpec stored(ServiceSpec spec) {
     if (!spec.getAnnotations().containsLabels(RolloutPolicy.PROMOTE)) {
       return spec;
@@ -90,7 +90,7 @@ public final class RolloutTransitions {
     rollout.setTrial(trial);
   }
 
-  /** Clients that wait for the change end with the status, so it stays unless other tasks have to start. */
+  /** Waiting clients exit based on the status, so it is kept unless other tasks must start. */
   private static void goOn(Service before, Service.Builder changed, RolloutPolicy policy) {
     if (!RolloutPolicy.of(before.getSpec()).flatMap(RolloutPolicy::canaries).equals(policy.canaries())) {
       changed.getRolloutBuilder().getTrialBuilder().clearSlots();

@@ -25,8 +25,8 @@ public final class SpecChange {
   private SpecChange() {}
 
   /**
-   * A change that a user asks for. The present spec becomes the previous one, unless only {@link UnversionedLabels} change: then
-   * a rollback still leads to what it ran before.
+   * A user-requested change. The current spec becomes the previous one, unless only {@link UnversionedLabels} change: then the
+   * rollback target is unchanged.
    *
    * @param version the version of the service that the user has seen
    */
@@ -42,13 +42,13 @@ public final class SpecChange {
         : changed.setPreviousSpec(service.getSpec()).setPreviousSpecVersion(service.getSpecVersion());
   }
 
-  /** What a rollback leads to: the previous spec, but with the steering labels of now, and the count that the load asks for. */
+  /** The rollback target: the previous spec, with the current control labels and autoscaled count. */
   public static ServiceSpec back(Service service) {
     return RolloutTransitions.concerns(service) || Scaling.of(service.getSpec()).isPresent() ? SlotVersions.previousSpec(service)
         : UnversionedLabels.as(service.getSpec(), service.getPreviousSpec());
   }
 
-  /** Whether managers may start tasks of the previous spec although no user asks for a rollback. */
+  /** Whether managers may start tasks of the previous spec without a user-requested rollback. */
   public static boolean mayReturnByItself(Service service) {
     return service.hasPreviousSpec() && (RolloutTransitions.concerns(service)
         || service.getSpec().getUpdate().getFailureAction() == UpdateConfig.FailureAction.ROLLBACK);
@@ -80,13 +80,13 @@ public final class SpecChange {
   }
 
   /**
-   * A change that managers make by themselves. If an update runs or is paused, the change becomes part of it, so that a rollback
-   * still leads to the spec before that update. A job is not run again: its next run has the new spec.
+   * An automatic change by managers. If an update is running or paused, the change joins it, so that a rollback still restores
+   * the spec before that update. A job is not rerun: its next run has the new spec.
    */
   public static Service byManagers(Service service, ServiceSpec spec) {
     Version version = service.getMeta().getVersion();
     if (RolloutTransitions.concerns(service)) {
-      // A mere restart brings nothing new to try, and nobody would come to promote it.
+      // A plain restart has nothing new to try, and nobody would promote it.
       boolean promotes = !service.getRollout().hasTrial()
           && spec.getTask().getForceUpdate() != service.getSpec().getTask().getForceUpdate();
       return RolloutTransitions.asked(service, usual(service, spec, version), promotes).build();

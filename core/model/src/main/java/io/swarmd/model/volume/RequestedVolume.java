@@ -28,7 +28,7 @@ public record RequestedVolume(String source, String target, boolean readOnly) {
     return VolumeSource.of(source);
   }
 
-  /** What the task is given. */
+  /** The attachment for the task. */
   public VolumeAttachment servedBy(String volumeId) {
     return VolumeAttachment.newBuilder().setId(volumeId).setSource(source).setTarget(target).build();
   }

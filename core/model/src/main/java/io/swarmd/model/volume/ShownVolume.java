@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  */
 public record ShownVolume(String state, String reason) {
 
-  /** @param nodeName returns how to call a node, by its id */
+  /** @param nodeName maps a node id to its name */
   public static ShownVolume of(Volume volume, UnaryOperator<String> nodeName) {
     Stream<String> ofNodes = volume.getPublishStatusList().stream().filter(status -> !status.getMessage().isEmpty())
         .map(status -> "node " + nodeName.apply(status.getNodeId()) + ": " + status.getMessage());

@@ -15,7 +15,7 @@ public final class VolumeStates {
 
   private VolumeStates() {}
 
-  /** Whether the CSI plugin has made it. */
+  /** Whether the CSI plugin has created it. */
   public static boolean isCreated(Volume volume) {
     return !volume.getVolumeInfo().getVolumeId().isEmpty();
   }
@@ -25,7 +25,7 @@ public final class VolumeStates {
     return volume.getPublishStatusList().stream().filter(status -> status.getNodeId().equals(nodeId)).findFirst();
   }
 
-  /** Whether the volume is being taken off the node. There is no way back from there. */
+  /** Whether the volume is being unpublished from the node. This is irreversible. */
   public static boolean isLeaving(VolumePublishStatus status) {
     return status.getState() == State.PENDING_NODE_UNPUBLISH || status.getState() == State.PENDING_UNPUBLISH;
   }
@@ -39,7 +39,7 @@ public final class VolumeStates {
         : Stream.concat(known.stream(), Stream.of(status)));
   }
 
-  /** The volume off the node. */
+  /** The volume without the node's entry. */
   public static Volume without(Volume volume, String nodeId) {
     return replace(volume, volume.getPublishStatusList().stream().filter(status -> !status.getNodeId().equals(nodeId)));
   }

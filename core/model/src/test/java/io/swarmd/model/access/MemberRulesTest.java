@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Specs are in protobuf's text format. What the team may not do stands behind them, or nothing if it may. */
+/** Specs are in protobuf's text format, each followed by the expected rejection, if any. */
 class MemberRulesTest {
 
   static final Policy POLICY = new Policy(parse(AccessPolicy.newBuilder(), """

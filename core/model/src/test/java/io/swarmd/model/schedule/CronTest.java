@@ -97,7 +97,7 @@ class CronTest {
     }
   }
 
-  /** Compares with a walk over all minutes, on a clock that is never set. */
+  /** Compares with a scan of all minutes, without clock changes. */
   @Property(tries = 300)
   @net.jqwik.api.Tag("longer")
   void findsTheFirstMinuteThatFits(@ForAll("fields") List<Set<Integer>> fields, @ForAll @IntRange(max = 500_000) int minutes) {

@@ -19,9 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Limits what a team's objects take of the managers' memory and of the address pool (docs/reference/teams/quotas.md, 7.4). Pure.
- */
+/** Limits a team's use of manager memory and of the address pool (docs/reference/teams/quotas.md, 7.4). Pure. */
 public final class TeamHoldings {
 
   private static final long USUAL_BYTES = 64L << 20;
@@ -34,7 +32,7 @@ public final class TeamHoldings {
   private TeamHoldings() {}
 
   /**
-   * Why the team may not write the object. What does not grow is always allowed.
+   * Why the team may not write the object. A write that adds no usage is always allowed.
    *
    * @param old an empty object if it is new
    * @param view the whole store before the write

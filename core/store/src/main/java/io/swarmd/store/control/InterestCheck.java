@@ -30,7 +30,7 @@ public record InterestCheck(String loop, Interest interest) {
     return ON ? new ChangeSet(changes.version(), changes.changes(), checked(changes.after())) : changes;
   }
 
-  /** What the loop wants written. */
+  /** Checks the loop's writes. */
   public List<Unit> checked(List<Unit> units) {
     if (ON) {
       units.stream().flatMap(unit -> unit.writes().stream()).forEach(this::check);
@@ -45,7 +45,7 @@ public record InterestCheck(String loop, Interest interest) {
       case Unit.Edit<?> edit -> named(edit.table());
       case Unit.Delete<?> delete -> named(delete.table());
       case Unit.Expect<?> expect -> named(expect.table());
-      case Unit.Require require -> { /* looked at by the store, on the head */ }
+      case Unit.Require require -> { /* checked by the store, on the head */ }
     }
   }
 
@@ -57,7 +57,7 @@ public record InterestCheck(String loop, Interest interest) {
     return table;
   }
 
-  /** Shows the kinds that were named. */
+  /** Exposes only the declared kinds. */
   private final class NamedKinds implements StoreView {
 
     private final StoreView view;

@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one object from stopping a control loop for all others. The first failure is thrown, so the loop restarts: that repairs
- * what the loop has in memory, and it ends a simulation. If failures go on, a restart does not help. Then each object that fails
- * is logged and skipped. A loop keeps one instance across its restarts.
+ * Keeps one object from stopping a control loop for all others. The first failure is thrown, so the loop restarts: that rebuilds
+ * its in-memory state, and ends a simulation. If failures continue, each failing object is logged and skipped instead. A loop
+ * keeps one instance across its restarts.
  */
 public final class ObjectFailures {
 

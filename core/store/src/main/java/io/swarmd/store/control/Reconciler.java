@@ -71,12 +71,12 @@ public abstract class Reconciler<K> implements ControlLoop {
   /** Called when the outcome of one of the key's units is known. */
   protected void settled(K key, Outcome outcome, Instant now) {}
 
-  /** Has the key reconciled in this turn. */
+  /** Queues the key for this pass. */
   protected final void enqueue(K key) {
     work.enqueue(key);
   }
 
-  /** Has the key reconciled at that time. */
+  /** Schedules the key for that time. */
   protected final void enqueueAt(K key, Instant at) {
     work.enqueueAt(key, at);
   }

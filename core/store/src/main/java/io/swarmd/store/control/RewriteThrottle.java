@@ -93,7 +93,7 @@ final class RewriteThrottle {
     Rewrites last = throttled.getOrDefault(key, sinceLastCause.get(key));
     if (last == null || !(change instanceof Change.Updated<?> update) || isNewSpecOfAnotherWriter(update, last)) {
       throttled.remove(key);
-      // Clearing a map takes as long as it once was large.
+      // Clearing a map takes time proportional to its peak size.
       sinceLastCause = new HashMap<>();
     }
   }

@@ -27,9 +27,9 @@ final class WorkQueue<K> {
 
   /** How long a key waits after a unit of it was not written: twice as long each time, within bounds. */
   private enum Backoff {
-    /** The write that came first is about to arrive here. */
+    /** The conflicting write will be seen shortly. */
     CONFLICT(Duration.ofMillis(10), Duration.ofMillis(100)),
-    /** The same unit would be refused again, until something else changes. */
+    /** The same unit would be rejected again until something else changes. */
     REFUSAL(Duration.ofSeconds(10), Duration.ofMinutes(10));
 
     private final Duration shortest;
@@ -77,7 +77,7 @@ final class WorkQueue<K> {
       new TreeSet<>(Comparator.comparing((Timer<K> timer) -> timer.at()).thenComparing(Timer::number));
   private long timersSet;
   private final Map<K, InFlight<K>> inFlight = new HashMap<>();
-  /** By identity: the hash of a unit is one of all its objects. */
+  /** By identity: hashing a unit would hash all its objects. */
   private final IdentityHashMap<Unit, InFlight<K>> units = new IdentityHashMap<>();
   private boolean full;
   /** How long each key waited last, as long as its units fail. */

@@ -23,7 +23,7 @@ public final class Homes {
     return view.get(Table.RESOURCE, VolumeHome.id(name)).flatMap(VolumeHome::of);
   }
 
-  /** The home that counts for one mount of a task. */
+  /** The home that applies to one mount of a task. */
   public static Optional<VolumeHome> of(Task task, Mount mount, StoreView view) {
     return VolumeNames.mounted(mount, task.getServiceAnnotations(), task.getSlot())
         .flatMap(name -> named(name, view).or(() -> ofAddedSlot(name, task, mount, view)))
@@ -39,7 +39,7 @@ public final class Homes {
             .map(_ -> VolumeHome.undecided(name));
   }
 
-  /** The homes of a task's volumes and folders, in the order of its mounts. */
+  /** The homes of a task's volumes and directories, in the order of its mounts. */
   public static List<VolumeHome> of(Task task, StoreView view) {
     List<Mount> mounts = task.getSpec().getContainer().getMountsList();
     return mounts.isEmpty() ? List.of() : mounts.stream().flatMap(mount -> of(task, mount, view).stream()).distinct().toList();

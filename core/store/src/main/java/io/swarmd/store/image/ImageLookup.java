@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Asks nodes and registries about the image of a service (docs/reference/dispatch/images.md, 13.8). Calls end within seconds, and
- * never fail.
+ * Queries nodes and registries for a service's image (docs/reference/dispatch/images.md, 13.8). Calls complete within seconds,
+ * and never fail.
  */
 public interface ImageLookup {
 
@@ -32,9 +32,9 @@ public interface ImageLookup {
   record Missing(String reason, boolean isFinal) {}
 
   /**
-   * Returns what the spec's tag means now; empty if that is unknown.
+   * Resolves the spec's tag; empty if unknown.
    *
-   * @param spec with what the tag has meant so far, if anything
+   * @param spec with the previously resolved image, if any
    * @param managerId the node that the client called
    * @param isNew whether the service is being created
    */

@@ -28,12 +28,12 @@ public record UnneededImages(Set<ImageName> names, Set<String> digests, Set<Stri
   /** Podman puts this before a name without a registry, and also finds the image without it. */
   private static final String PODMANS_HOST = "localhost/";
 
-  /** For a user who asks: a service needs what it has, and what it had before its last update. */
+  /** For manual pruning: a service needs its current and previous images. */
   public static UnneededImages of(StoreView view) {
     return of(view, Stream.empty());
   }
 
-  /** For removals that nobody has asked for: a service also needs every version that {@code rollback --to} brings back. */
+  /** For automatic pruning: a service also needs every version that {@code rollback --to} can restore. */
   public static UnneededImages ofAllVersions(StoreView view) {
     return of(view, view.all(Table.SERVICE).stream().flatMap(service ->
         ServiceHistory.of(service, view.get(Table.RESOURCE, service.getId())).stream()).map(ServiceVersion::getSpec));
@@ -65,8 +65,8 @@ public record UnneededImages(Set<ImageName> names, Set<String> digests, Set<Stri
   }
 
   /**
-   * Whether an image may go. One without a name whose digest its node does not know stays: it may be what a service had before a
-   * tag was built anew.
+   * Whether an image may be removed. An untagged one whose digest its node does not know is kept: a service may have used it
+   * before a tag was rebuilt.
    */
   public boolean has(StoredImage image) {
     boolean isUnknown = image.getNamesCount() == 0 && image.getDigestsCount() == 0;

@@ -24,7 +24,7 @@ final class EntryAppender {
   private final ReplicatedLog replicated;
   private final BiConsumer<HeadEntry, EntryOutcome> settle;
 
-  /** @param settle called on any thread when an entry was refused or its commit is not confirmed; must only pass the event on */
+  /** @param settle called on any thread when an entry was rejected or its commit is not confirmed; must only pass the event on */
   EntryAppender(ReplicatedLog replicated, BiConsumer<HeadEntry, EntryOutcome> settle) {
     this.replicated = replicated;
     this.settle = settle;

@@ -105,7 +105,7 @@ public final class UpgradeGate {
     return need.refusal(olderManagers(view, need.release()));
   }
 
-  /** Whether what the release has added may be used. */
+  /** Whether the release's features may be used. */
   public static boolean isOpen(StoreView view, Release release) {
     return olderManagers(view, release).isEmpty();
   }
@@ -161,7 +161,8 @@ public final class UpgradeGate {
     if (managers.isEmpty() || !used.isBefore(Release.THIRD) || Release.THIRD.isBefore(oldest)) {
       return;
     }
-    // The third release writes new fields unasked, and some of its objects are gone soon. The second has one use for its own.
+    // The third release writes new fields unprompted, and some of its objects are short-lived. The second writes its own in only
+    // one case.
     if (oldest.equals(Release.THIRD) || hasEndedOlderManagers(transaction)) {
       record(transaction, new Need(Release.THIRD, "managers of that release have led it"));
     } else if (used.isBefore(oldest)

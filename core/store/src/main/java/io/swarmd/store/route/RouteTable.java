@@ -35,19 +35,18 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * All routes of a swarm, and why some are not served (docs/reference/routes.md, 1.2). The control API refuses a change by the
- * same rules, but a rollback, a policy or Traefik's labels can still bring such a route. Reads only services that have routes.
- * Pure.
+ * All routes of a swarm, and why some are not served (docs/reference/routes.md, 1.2). The control API rejects changes by the same
+ * rules, but a rollback, a policy or Traefik's labels can still add such a route. Reads only services that have routes. Pure.
  */
 public final class RouteTable {
 
-  /** While several teams share the doors. */
+  /** While several teams share the proxies. */
   private static final int MOST_OF_TEAM = 250;
 
   /**
    * One route.
    *
-   * @param networkIds where doors reach its tasks; empty for a redirect
+   * @param networkIds where proxies reach its tasks; empty for a redirect
    * @param problem why it is not served; else empty
    */
   public record Entry(Route route, Service service, List<String> networkIds, String problem) {
@@ -78,7 +77,7 @@ public final class RouteTable {
         .forEach(this::addTraefiks);
   }
 
-  /** Of two services that ask for one name, the older has it. */
+  /** If two services claim one name, the older wins. */
   public static RouteTable of(StoreView view) {
     return new RouteTable(view, "");
   }
@@ -92,7 +91,7 @@ public final class RouteTable {
     return DoorSecrets.settings(view.get(Table.SECRET, DoorSecrets.SETTINGS));
   }
 
-  /** Whether the table may be another one after the change. Quick, and false for all in a swarm without routes. */
+  /** Whether the change may affect the table. Fast, and always false in a swarm without routes. */
   public static boolean isChangedBy(Change<?> change, StoreView after) {
     return switch (change.object()) {
       case Service service -> change.wasOrIs(Service.class, RouteTable::isRouted)
@@ -213,7 +212,7 @@ public final class RouteTable {
     return Map.copyOf(unreadable);
   }
 
-  /** The networks that doors have to be in. */
+  /** The networks that proxies have to be in. */
   public SortedSet<String> networkIds() {
     SortedSet<String> ids = new TreeSet<>();
     served().forEach(entry -> ids.addAll(entry.networkIds()));

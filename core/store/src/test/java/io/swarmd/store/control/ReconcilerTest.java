@@ -237,7 +237,7 @@ class ReconcilerTest {
     assertThat(loop.calls).containsExactly("a", "b");
   }
 
-  /** Looks at nodes, by their ids, and does then what the test says. */
+  /** Reconciles nodes by id, with actions scripted by the test. */
   private static final class Scripted extends Reconciler<String> {
 
     private final List<String> calls = new ArrayList<>();

@@ -80,7 +80,7 @@ public final class Lan implements AutoCloseable {
   public synchronized Machine restart(Machine closed) {
     Machine again = Machine.start(closed.name(), directory);
     machines.put(again, machines.remove(closed));
-    // The kernel removes the old cable some time after the machine's end. This fails if it has.
+    // The kernel removes the old veth some time after the machine stops. This fails if it has.
     hub.run("ip", "link", "delete", port(again));
     plugIn(again);
     return again;

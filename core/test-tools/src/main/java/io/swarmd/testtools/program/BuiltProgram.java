@@ -26,7 +26,7 @@ public record BuiltProgram(Path root, String name, String options) {
   /** Limits its use of memory, because many programs share the machine with the tests. They share its disk too. */
   private static final String SMALL = "-XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xmx256m -Dswarmd.disk.never-nearly-full=true";
   /**
-   * The rehearsal is short, and must optimize its hot methods to record their profiles, even if the program's options delay
+   * The training run is short, and must optimize its hot methods to record their profiles, even if the program's options delay
    * that.
    */
   private static final List<String> EARLY_THRESHOLDS = List.of("-XX:Tier4InvocationThreshold=5000",

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.slf4j.spi.SLF4JServiceProvider;
 
-/** A program with a swarm in it chooses its own log, and gets no libraries that only tests need. */
+/** A program that embeds a swarm chooses its own logging, and gets no test libraries. */
 class LibrariesTest {
 
   @Test

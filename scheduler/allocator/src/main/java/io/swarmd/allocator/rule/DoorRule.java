@@ -15,8 +15,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Gives a door an address in each network that has a route, while the door runs (docs/reference/routes.md, 2.3). These networks
- * are not in its spec: each new stack would then replace the door, and the door would keep {@code stack rm} from removing a
+ * Gives a proxy an address in each network that has a route, while the proxy runs (docs/reference/routes.md, 2.3). These networks
+ * are not in its spec: each new stack would then replace the proxy, and the proxy would keep {@code stack rm} from removing a
  * network.
  */
 public final class DoorRule {

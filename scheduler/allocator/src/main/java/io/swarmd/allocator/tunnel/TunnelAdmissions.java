@@ -33,7 +33,7 @@ public final class TunnelAdmissions extends Reconciler<String> {
   private static final int KEY_BYTES = 32;
   private static final ByteString ZEROS = ByteString.copyFrom(new byte[KEY_BYTES]);
 
-  /** For each WireGuard key the nodes that report it or are admitted with it, the first one first. */
+  /** For each WireGuard key, the nodes that report it or are admitted with it, earliest first. */
   private final Map<ByteString, Set<String>> nodesByKey = new HashMap<>();
   private Addresses addresses = new Addresses();
 

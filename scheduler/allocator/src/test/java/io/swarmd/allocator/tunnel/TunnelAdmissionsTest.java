@@ -125,7 +125,7 @@ class TunnelAdmissionsTest {
     assertThat(of("a")).isEqualTo(first.toBuilder().setPublicKey(key(2)).build());
   }
 
-  /** These two ids ask for the same address. */
+  /** These two ids map to the same address. */
   @Test
   void anAddressInAWriteThatFailedIsNotGivenToAnotherNode() {
     assertThat("Aa".hashCode()).isEqualTo("BB".hashCode());

@@ -173,7 +173,7 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
     enqueue(key);
   }
 
-  /** Previous specs need it for a rollback, and tasks until they have ended: a node may ask again for what they use. */
+  /** Previous specs need it for a rollback, and tasks until they terminate: a node may request their dependencies again. */
   private static boolean isNeeded(String id, Kind<?> kind, StoreView view) {
     return !view.find(Index.SERVICE_BY_DEPENDENCY, id).isEmpty() || !view.find(Index.VOLUME_BY_SECRET, id).isEmpty()
         || view.find(kind.tasks, id).stream().anyMatch(task -> !TaskStates.terminal(task));
@@ -201,10 +201,10 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
     }
 
     /**
-     * The id to use in place of this one.
+     * The id that replaces this one.
      *
-     * @param stack of the user: what is of the same stack is left alone, as a client is about to update it
-     * @param mayUse whether the user may have the object
+     * @param stack the consumer's stack; its objects are skipped, as a client is about to update it
+     * @param mayUse whether the consumer may use the object
      */
     String present(String id, Optional<String> stack, Predicate<Message> mayUse, StoreView view) {
       return former(id, view).filter(isStillToReplace)

@@ -18,9 +18,9 @@ public final class Rejection {
   private Rejection() {}
 
   /**
-   * A task whose data has a home is asked to stop instead: its successor has to know when it has really ended.
+   * A task whose data has a home is asked to stop instead: its replacement must know when it has really exited.
    *
-   * @param enforcer names who rejects it
+   * @param enforcer name of the rejecting enforcer
    */
   static Task of(Task task, String enforcer, String error, StoreView view, Instant now) {
     if (TaskStates.onAgent(task) && Homes.keepsData(task, view)) {
@@ -31,7 +31,7 @@ public final class Rejection {
         .clearAppliedBy().clearAppliedAt()).build();
   }
 
-  /** Whether the task was ended so, and not by its agent. */
+  /** Whether an enforcer, not its agent, terminated the task. */
   public static boolean isOf(Task task) {
     return task.getStatus().getState() == TaskState.REJECTED
         && ReasonCode.REJECTED_BY_MANAGER.isIn(task.getStatus().getMessage());

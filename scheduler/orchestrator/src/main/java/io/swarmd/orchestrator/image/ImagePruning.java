@@ -34,11 +34,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes old images from nodes whose disks are nearly full (docs/reference/dispatch/images.md, 13.6). It has one key, since what
- * one node loses decides what another has to keep.
+ * Removes old images from nodes whose disks are nearly full (docs/reference/dispatch/images.md, 13.6). Uses a single key, since
+ * removals on one node determine what another must keep.
  *
- * <p>A round lists the images of all nodes, stores its choice, and only then has the nodes remove. That write names the version
- * of the record from before the lists. So no round, also of another leader, counts on a copy that is about to go.
+ * <p>A round lists the images of all nodes, stores its selection, and only then removes them. That write is conditional on the
+ * record's version from before the listing, so no round of any leader relies on a copy about to be removed.
  */
 public final class ImagePruning extends Reconciler<String> {
 
@@ -51,12 +51,12 @@ public final class ImagePruning extends Reconciler<String> {
   private record Removal(List<PrunedImage> asked, NodeImages removed) {}
 
   private final ImagesOnNodes nodes;
-  /** By id, how full the nodes are that may be cleared. */
+  /** Disk usage of the nodes eligible for pruning, by id. */
   private final Map<String, String> full = new HashMap<>();
   private final List<Removal> removals = new ArrayList<>();
   private final AsyncCall<List<NodeImages>> listing = newCall(KEY, NODE_CALL);
   private Optional<Resource> recordBeforeListing = Optional.empty();
-  /** What is being stored as about to go. */
+  /** Planned removals whose write is in flight. */
   private List<PrunedImage> claimed = List.of();
   private Instant nextRound = Instant.MIN;
 
@@ -79,7 +79,7 @@ public final class ImagePruning extends Reconciler<String> {
     return change.table() == Table.CLUSTER || change.wasOrIs(Node.class, node -> use(node).isPresent());
   }
 
-  /** How full the node's disk is, if it is to be cleared. */
+  /** The node's disk usage, if it needs pruning. */
   private static Optional<String> use(Node node) {
     return Optional.ofNullable(node.getDescription().getEngine().getLabelsMap().get(DiskLabels.USED))
         .filter(_ -> node.getStatus().getState() == NodeStatus.State.READY && !NetworkCarrier.runsProcesses(node.getDescription())
@@ -150,7 +150,7 @@ public final class ImagePruning extends Reconciler<String> {
     write(KEY, new Unit(KEY, Records.putting(view, Table.RESOURCE, PruneRecord.with(images, stored, now))));
   }
 
-  /** Marks what went, and drops what a node has kept. After an error it stays unknown. */
+  /** Marks removed images and drops those that a node kept. After an error the outcome stays unknown. */
   private static List<PrunedImage> confirmed(List<PrunedImage> recorded, List<Removal> ended) {
     List<PrunedImage> after = new ArrayList<>(recorded);
     for (Removal removal : ended) {

@@ -7,10 +7,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Reaches the images of nodes. No call blocks, and each ends by itself: a node that does not answer has an error.
+ * Access to the images on nodes. Calls are non-blocking and always complete: an unresponsive node yields an error.
  *
- * @param list asks all nodes what they have
- * @param remove has one node remove images, and returns those that went
+ * @param list lists the images of all nodes
+ * @param remove removes images from one node and returns those removed
  */
 public record ImagesOnNodes(Supplier<CompletableFuture<List<NodeImages>>> list,
     Function<NodeImages, CompletableFuture<NodeImages>> remove) {

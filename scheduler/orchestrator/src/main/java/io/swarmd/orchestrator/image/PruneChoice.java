@@ -14,23 +14,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Chooses the images that go from full nodes (docs/reference/dispatch/images.md, 13.6). Pure. */
+/** Selects the images to remove from full nodes (docs/reference/dispatch/images.md, 13.6). Pure. */
 final class PruneChoice {
 
-  /** They are stored in one object. The rest goes in the next round. */
+  /** They are stored in one object. The rest waits for the next round. */
   private static final int MOST_AT_ONCE = 200;
   private static final int MOST_NAMES = 3;
 
   private PruneChoice() {}
 
   /**
-   * @param lists of all nodes, read after {@code earlier} was
-   * @param full the ids of the nodes to clear
+   * @param lists of all nodes, read after {@code earlier}
+   * @param full ids of the nodes to prune
    * @param earlier the recorded removals
    */
   static List<PrunedImage> of(List<NodeImages> lists, Set<String> full, UnneededImages unneeded, List<PrunedImage> earlier,
       Instant now) {
-    // By the ids of images, the nodes whose copies will stay.
+    // The nodes that will keep a copy, by image id.
     Map<String, Set<String>> holders = new HashMap<>();
     lists.forEach(node -> node.getImagesList().forEach(
         image -> holders.computeIfAbsent(image.getId(), _ -> new HashSet<>()).add(node.getNodeId())));

@@ -22,12 +22,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Removes the jobs of one-off commands whose clients did not (docs/reference/dispatch/connections.md, 12.9). The node ends the
- * task of a client that has gone, so this loop needs to know only the task. Its keys are the ids of services.
+ * Removes one-off jobs that their clients left behind (docs/reference/dispatch/connections.md, 12.9). The node stops the task of
+ * a disconnected client, so this loop only needs to watch the task. The keys are service ids.
  */
 public final class AbandonedOneOffs extends Reconciler<String> {
 
-  /** A client that is still there reads why its task has ended, and then removes the job itself. */
+  /** Time for a connected client to read its task's result and remove the job itself. */
   static final Duration AFTER_END = Duration.ofSeconds(10);
   /** By then a client has given up. */
   static final Duration WITHOUT_NODE = OneOff.PATIENCE.multipliedBy(2);
@@ -79,7 +79,7 @@ public final class AbandonedOneOffs extends Reconciler<String> {
         }));
   }
 
-  /** When the job is to go; empty while a node has its task. */
+  /** When to remove the job; empty while a node has its task. */
   private static Optional<Instant> end(Service job, Collection<Task> tasks) {
     Optional<Instant> ended = tasks.stream().filter(task -> TaskStates.terminal(task) || !TaskStates.wanted(task))
         .map(task -> WireTime.instant(task.getMeta().getUpdatedAt()).plus(AFTER_END)).min(Comparator.naturalOrder());

@@ -74,10 +74,10 @@ record RolloutSlots(Rollout.Trial trial, long all, long wanted, long up, List<Ta
   }
 
   /**
-   * A paused node gets no new task. It stays a canary only if it has left the promoted version, as it keeps the task it has.
-   * Nodes that have refused every task of the service come last, and the trial does not wait for them.
+   * A paused node gets no new task, so it stays a canary only if it no longer runs the promoted version. Nodes that have rejected
+   * every task of the service come last, and the trial does not wait for them.
    *
-   * @return how many canaries have to run; at least one, so that no version passes untried
+   * @return how many canaries must run; at least one, so that no version passes untested
    */
   private static long chooseNodes(Rollout.Trial.Builder trial, Service service, List<Node> nodes, List<Task> tasks, long count) {
     Map<String, Node> byId = nodes.stream().collect(Collectors.toMap(Node::getId, node -> node));

@@ -107,7 +107,7 @@ public final class Rollouts extends Reconciler<String> {
       return;
     }
     Rollout rollout = service.getRollout();
-    // A failed trial that users promote all the same is watched anew.
+    // Monitoring restarts if a user promotes a failed trial anyway.
     List<Long> of = List.of(rollout.getTrial().getVersion(), rollout.getNextSet(), rollout.getServingSet(),
         (long) rollout.getTrial().getFailure().length());
     watches.compute(service.getId(), (id, known) -> known != null && known.of.equals(of) ? known : new Watch(of));

@@ -66,7 +66,7 @@ public final class TaskSetPlans {
     long replicas = service.getSpec().getReplicated().getReplicas();
     Rollout rollout = service.getRollout();
     ReplicatedPlan usual = planner.of(replicas, tasks);
-    // The numbers of sticky slots stand for data, so they alone decide which stay.
+    // Sticky slot numbers identify data, so they alone decide which slots stay.
     if (rollout.getTrial().getCanarySlotsCount() == 0 || usual.remove().isEmpty() || !usual.create().isEmpty()
         || Sticky.isOn(service.getSpec())) {
       return usual;

@@ -170,7 +170,7 @@ public final class Scaler extends Reconciler<String> {
   }
 
   private List<Load> loads(Service service, Scaling scaling, Watched known, StoreView view, Instant now) {
-    // The second set of a blue-green update gets no traffic. The order is fixed, as that of a sum changes its last digits.
+    // The second set of a blue-green update gets no traffic. The order is fixed because it affects the rounding of sums.
     List<Task> running = view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
         .filter(task -> task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task)
             && TaskRole.of(service, task).getsTraffic())

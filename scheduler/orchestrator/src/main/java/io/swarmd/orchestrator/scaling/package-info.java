@@ -1,2 +1,2 @@
-/** Scales services by their load. */
+/** Autoscaling of services. */
 package io.swarmd.orchestrator.scaling;

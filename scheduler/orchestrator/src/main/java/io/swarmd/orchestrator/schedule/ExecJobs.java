@@ -41,11 +41,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Runs the commands of ofelia's labels, each in one task of its service
- * (docs/reference/orchestration/nodes-order-and-schedules.md, 21.5). The keys are ids of services.
+ * Runs the commands from ofelia's labels, each in one task of its service
+ * (docs/reference/orchestration/nodes-order-and-schedules.md, 21.5). The keys are service ids.
  *
- * <p>A command is sent only after this loop's own write of the planned time is known to be committed. That write names the
- * version it was decided on, so no two leaders get that answer for one time.
+ * <p>A command is sent only after this loop's own write of the planned time is known to be committed. That write is conditional
+ * on the version read, so only one leader succeeds for each planned time.
  */
 public final class ExecJobs extends Reconciler<String> {
 
@@ -168,14 +168,14 @@ public final class ExecJobs extends Reconciler<String> {
           : "not run: its tasks are on stock Docker Engines, which managers cannot reach into"));
       return;
     }
-    // The command comes from the present spec, but the task may be of one that its team may not have.
+    // The command comes from the current spec, but the task may have an older spec that is forbidden to its team.
     Optional<String> refusal = Teams.refusalInside(chosen.get(), view).filter(why -> Teams.mayBeOfMember(service, view));
     if (refusal.isPresent()) {
       command.setEnd(error("not run in a task of an earlier version: " + refusal.get()));
       return;
     }
     TaskCommand.Builder asked = job.command().toBuilder();
-    // Ofelia's default. For a process that would be the root of the machine.
+    // Ofelia's default. For a process task that would be root on the host.
     if (asked.getUser().isEmpty() && !NetworkCarrier.runsProcesses(node(chosen.get(), view).getDescription())) {
       asked.setUser("root");
     }
@@ -199,7 +199,7 @@ public final class ExecJobs extends Reconciler<String> {
       if (runs != null) {
         runs.forEach(run -> send(run, now));
       }
-      // Forgets the ends that are stored now.
+      // Drops the results that are now stored.
       enqueue(serviceId);
     }
   }

@@ -26,7 +26,7 @@ record SchedulePlan(Service service, Optional<Instant> next) {
 
   private static final String STOPPED = "stopped";
 
-  /** How far the last run is. */
+  /** Progress of the last run. */
   enum LastRun {
     ENDED,
     RUNNING,
@@ -34,9 +34,7 @@ record SchedulePlan(Service service, Optional<Instant> next) {
     FAILING
   }
 
-  /**
-   * @param helperRuns whether a helper starts the services that have its labels
-   */
+  /** @param helperRuns whether a third-party controller starts the services with its labels */
   static SchedulePlan of(Service service, LastRun last, boolean helperRuns, Instant now) {
     boolean stopped = EffectiveService.isStopped(service.getSpec());
     if (!Schedule.isSet(service.getSpec().getAnnotations())) {
@@ -44,7 +42,7 @@ record SchedulePlan(Service service, Optional<Instant> next) {
       return new SchedulePlan(stopped ? saying(plain, STOPPED) : plain, Optional.empty());
     }
     if (stopped) {
-      // Once it is started again, times that have passed meanwhile count as never planned.
+      // After a restart, times missed while stopped count as never planned.
       return new SchedulePlan(saying(service.toBuilder().setScheduledRuns(ScheduledRuns.getDefaultInstance()).build(), STOPPED),
           Optional.empty());
     }

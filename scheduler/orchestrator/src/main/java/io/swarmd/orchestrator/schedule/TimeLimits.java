@@ -28,7 +28,7 @@ import java.util.Optional;
  */
 public final class TimeLimits extends Reconciler<String> {
 
-  /** A look reads all tasks of a job, so changes of tasks gather for this long. */
+  /** Each reconciliation reads all tasks of a job, so task changes are batched for this long. */
   private static final Duration GATHER = Duration.ofMillis(250);
 
   @Override
@@ -97,7 +97,9 @@ public final class TimeLimits extends Reconciler<String> {
     return Optional.of(run.toBuilder().setExceeded(limit.get().text()).setExceededAt(WireTime.timestamp(now)).build());
   }
 
-  /** A task is failed only after its node has stopped it. Else its volumes could be given to another while it still writes. */
+  /**
+   * A task is marked failed only after its node has stopped it. Otherwise its volumes could be reassigned while it still writes.
+   */
   private void end(Service service, StoreView view) {
     Instant exceeded = WireTime.instant(service.getLimitedRun().getExceededAt());
     for (Task task : view.find(Index.TASK_BY_SERVICE, service.getId())) {

@@ -1,2 +1,2 @@
-/** Runs services by their schedules. */
+/** Runs services on a schedule. */
 package io.swarmd.orchestrator.schedule;

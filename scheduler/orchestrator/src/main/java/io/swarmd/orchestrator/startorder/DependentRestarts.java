@@ -27,9 +27,9 @@ public final class DependentRestarts {
   private DependentRestarts() {}
 
   /**
-   * The writes that restart them. They belong into the unit that ends the update, so that each update is followed once.
+   * The writes that restart the dependents. Commit them in the unit that completes the update, so that it triggers one restart.
    *
-   * @param updated the service, with the start of its update
+   * @param updated the service, with its update's start time
    */
   public static List<Unit.Write> restart(Service updated, StoreView view) {
     String name = updated.getSpec().getAnnotations().getName();

@@ -76,7 +76,7 @@ public final class Readiness {
           : !drift.dirty(task) && TaskRole.of(service, task).getsTraffic()).toList();
     }
 
-    /** One task is enough, whatever became of it. A service that rests on purpose is not waited for. */
+    /** One started task suffices, whatever its outcome. An intentionally stopped service is not awaited. */
     Optional<String> lacksStart(Dependency dependency, String name) {
       boolean started = EffectiveService.isStopped(service.getSpec()) || EffectiveService.isScheduled(service) || atOnce() == 0
           || tasks.stream().anyMatch(Readiness::hasStarted);

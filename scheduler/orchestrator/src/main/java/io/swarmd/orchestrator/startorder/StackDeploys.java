@@ -22,15 +22,15 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Notices that a stack is being deployed (docs/reference/orchestration/nodes-order-and-schedules.md, 20.1). {@code docker stack
- * deploy} writes every service, in an order of chance. A service that comes before one that it waits for would take the last
- * version of that one for ready.
+ * Detects a stack deploy in progress (docs/reference/orchestration/nodes-order-and-schedules.md, 20.1). {@code docker stack
+ * deploy} writes every service, in random order. A service written before its dependency would treat the dependency's previous
+ * version as ready.
  */
 final class StackDeploys {
 
-  /** A deploy is over when it has written no service for this long. Between two, clients may ask a registry. */
+  /** A deploy is over when it has written no service for this long. Clients may query a registry between writes. */
   static final Duration QUIET = Duration.ofSeconds(5);
-  /** Nobody is held for longer, even if changes keep coming. */
+  /** Maximum hold time, even if changes keep coming. */
   static final Duration LONGEST = Duration.ofMinutes(2);
 
   /** @param written the names of its services so far */
@@ -41,10 +41,10 @@ final class StackDeploys {
 
   /** By stack, the oldest first. */
   private final SequencedMap<String, Deploy> deploys = new LinkedHashMap<>();
-  /** By service id. Their times are the latest ones. */
+  /** By service id. Their times are upper bounds. */
   private final Map<String, Hold> holds = new HashMap<>();
 
-  /** Whether the change gives a service of a stack a new version of its spec, which may say the same. */
+  /** Whether the change gives a stack's service a new spec version, possibly with equal content. */
   static boolean isWrite(Change<?> change) {
     return change.object() instanceof Service service && !Stack.of(service.getSpec().getAnnotations()).isEmpty()
         && (change instanceof Change.Created<?> || change instanceof Change.Updated<?> updated

@@ -39,7 +39,7 @@ public final class TaskEnd {
     return status.getState() == TaskState.ORPHANED || status.getState() == TaskState.SHUTDOWN || status.getNodeWasAway();
   }
 
-  /** Whether the task ended well, and its policy wants no further run. */
+  /** Whether the task succeeded and its policy requires no restart. */
   public static boolean hasDoneItsWork(Task task) {
     return TaskStates.completed(task) && RestartRule.of(task.getSpec()).condition() != RestartCondition.ANY;
   }

@@ -16,8 +16,8 @@ public final class GlobalNodes {
   private GlobalNodes() {}
 
   /**
-   * A global service also has a task on a node that lacks its platform, an Engine or a device. That task waits for good, so its
-   * node is left out, unless no node can run the service.
+   * A global service also has a task on a node that lacks its platform, an Engine or a device. That task stays pending forever,
+   * so its node is excluded, unless no node can run the service.
    */
   public static List<Node> of(Service service, StoreView view) {
     ServiceConstraints constraints = ServiceConstraints.of(service.getSpec().getTask()).and(Teams.constraints(service, view));

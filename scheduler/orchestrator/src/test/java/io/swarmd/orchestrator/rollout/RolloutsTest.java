@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A canary and an old task count their requests. Time may promote the canary after two minutes. */
+/** A canary and an old task count their requests. Automatic promotion is due after two minutes. */
 class RolloutsTest {
 
   private static final String CANARY = "canary";

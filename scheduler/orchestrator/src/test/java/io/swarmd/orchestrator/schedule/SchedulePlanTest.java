@@ -11,7 +11,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What leaders do whose clocks differ, or who come late. */
+/** Leaders that have clock skew or take over late. */
 class SchedulePlanTest {
 
   private static final Instant NOON = Instant.parse("2026-03-01T12:00:00Z");
@@ -24,7 +24,7 @@ class SchedulePlanTest {
     return job.build();
   }
 
-  /** Looks at this time, and returns how many runs there have been. */
+  /** Reconciles at this time and returns the number of runs so far. */
   private long look(Instant now) {
     SchedulePlan plan = SchedulePlan.of(job, LastRun.ENDED, false, now);
     assertThat(SchedulePlan.of(plan.service(), LastRun.ENDED, false, now).service()).as("nothing is left to do")

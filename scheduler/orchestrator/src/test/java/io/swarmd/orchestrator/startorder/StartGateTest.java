@@ -21,7 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** When a service may start, and what its tasks say until then. */
+/** When a service may start, and its tasks' status until then. */
 class StartGateTest {
 
   private final LoopRig rig = new LoopRig(new StartGate());

@@ -22,9 +22,9 @@ public final class TextFile {
   private TextFile() {}
 
   /**
-   * Its text, with line feeds.
+   * Returns the text with LF line endings.
    *
-   * @param file as messages name it
+   * @param file the file name for messages
    */
   public static String decode(byte[] bytes, String file) {
     return decode(bytes, file, CodingErrorAction.REPORT);

@@ -9,7 +9,7 @@ import io.swarmd.compose.yaml.Value.Scalar;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A command: a list of arguments, or text that is split as a shell does. Later files replace it, also by nothing. */
+/** A command: a list of arguments, or a string split as by a shell. Later files replace it, even with null. */
 final class CommandSchema extends Schema {
 
   private static final Schema ARGUMENTS = ListSchema.of(ScalarSchema.TEXT);

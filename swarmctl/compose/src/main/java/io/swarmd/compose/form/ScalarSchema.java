@@ -64,7 +64,7 @@ final class ScalarSchema extends Schema {
         return Double.valueOf(content.toString());
       }
     } catch (NumberFormatException failure) {
-      // It is said below.
+      // Reported below.
     }
     throw new IllegalArgumentException("must be a number, not \"" + Value.text(content) + "\"");
   }).unsetBy(0.0);
@@ -76,7 +76,7 @@ final class ScalarSchema extends Schema {
   /** A duration for which zero means unset. */
   static final Schema DELAY = DURATION.unsetBy(new Timespan(Duration.ZERO));
 
-  /** Text is octal; a number is what YAML makes of it, so that 0440 and "0440" are the same, and 440 is 0670. */
+  /** A string is octal; a number is parsed by YAML, so 0440 equals "0440", and 440 is 0670. */
   static final Schema MODE = new ScalarSchema((content, _, _) ->
       content instanceof Long bits ? new FileMode(bits.intValue()) : FileMode.parse(Value.text(content)));
 

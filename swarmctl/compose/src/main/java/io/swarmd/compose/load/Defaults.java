@@ -23,7 +23,7 @@ final class Defaults {
 
   /**
    * @param project completed
-   * @param directory is built where a service does not say what
+   * @param directory the default build context
    */
   static Fields apply(Fields project, String name, Path directory) {
     SequencedMap<String, Value> services = new TreeMap<>();

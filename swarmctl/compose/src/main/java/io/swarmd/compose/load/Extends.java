@@ -26,8 +26,8 @@ final class Extends {
   private record Link(Path file, String service) {}
 
   /**
-   * @param services those of a file in long form, by name; null where there is none
-   * @param whole those that were extended already, so that a chain is followed once
+   * @param services a file's services in long form, by name; null if absent
+   * @param whole the services already resolved, so that a chain is followed once
    */
   private record Source(Path file, Function<String, Value> services, Map<String, Value> whole) {
 

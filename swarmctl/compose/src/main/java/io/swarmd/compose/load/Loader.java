@@ -29,15 +29,15 @@ final class Loader {
   private final String home;
   private int includes;
 
-  /** @param home of the user; null if it is not known */
+  /** @param home the user's home directory; null if unknown */
   Loader(Sources sources, String home) {
     this.sources = sources;
     this.home = home;
   }
 
   /**
-   * @param files the later ones win
-   * @param directory where relative paths begin
+   * @param files later ones win
+   * @param directory base of relative paths
    */
   Value load(List<Path> files, Path directory, Variables variables) {
     return load(files, directory, variables, List.of(), null);

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 /**
  * The files of a project, and the variables that they see.
  *
- * @param directory where relative paths begin
+ * @param directory base of relative paths
  */
 record ProjectFiles(List<Path> files, Path directory, Variables variables) {
 

@@ -11,7 +11,7 @@ final class ProjectName {
 
   private ProjectName() {}
 
-  /** Derives the name from a folder, and drops invalid characters. */
+  /** Derives the name from a directory, and drops invalid characters. */
   static String of(String folder) {
     return folder.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_-]", "").replaceAll("^[_-]+", "");
   }

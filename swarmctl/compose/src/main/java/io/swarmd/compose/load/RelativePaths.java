@@ -16,8 +16,8 @@ import java.util.function.UnaryOperator;
 /**
  * Makes the paths of a document absolute.
  *
- * @param directory where relative ones begin
- * @param home stands for {@code ~}; null if it is not known
+ * @param directory base of relative paths
+ * @param home replaces {@code ~}; null if unknown
  */
 record RelativePaths(Path directory, String home) {
 
@@ -67,7 +67,7 @@ record RelativePaths(Path directory, String home) {
     return is(mount, "type", "bind") ? at(mount, path(this::absolute), "source") : mount;
   }
 
-  /** A volume of the local driver may be a bind of a folder. */
+  /** A volume of the local driver may be a bind of a directory. */
   private Value volume(Value volume) {
     return is(volume, "driver", "local") && volume instanceof Fields fields && is(fields.get("driver_opts"), "o", "bind")
         ? at(volume, path(this::absolute), "driver_opts", "device") : volume;

@@ -29,7 +29,7 @@ public final class Sources {
   /** By the file's name in messages. */
   private final Map<String, Variables> variables = new HashMap<>();
 
-  /** @param caller the folder that paths in messages are relative to */
+  /** @param caller the directory that paths in messages are relative to */
   public Sources(FileAccess files, Path caller, Report report) {
     this.files = files;
     this.caller = caller;
@@ -52,7 +52,7 @@ public final class Sources {
   /**
    * The documents of a Compose file.
    *
-   * @param missing what to say if there is no such file
+   * @param missing the error if the file does not exist
    */
   List<Value> documents(Path file, Variables itsVariables, Problem missing) {
     variables.put(name(file), itsVariables);
@@ -71,9 +71,9 @@ public final class Sources {
   }
 
   /**
-   * @param missing what to say if there is no such file
+   * @param missing the error if the file does not exist
    * @param outer see {@link EnvFile#read}
-   * @param earlier what earlier files have
+   * @param earlier variables from earlier files
    */
   Map<String, String> variables(Path file, String format, Problem missing, UnaryOperator<String> outer,
       Map<String, String> earlier) {

@@ -3,8 +3,8 @@ package io.swarmd.compose.problem;
 /**
  * A position in a Compose file.
  *
- * @param file as messages name it
- * @param line from 1 on; 0 stands for the whole file
+ * @param file the file name for messages
+ * @param line 1-based; 0 means the whole file
  */
 public record Place(String file, int line) {
 

@@ -27,9 +27,10 @@ public final class Report {
   private record Unset(Place place, SequencedSet<String> names) {}
 
   /**
-   * Counts what was made of the files. Aliases, variables, includes and shared files multiply each other, so they have one limit.
+   * Counts the expanded size of the files. Aliases, variables, includes and shared files multiply each other, so they share one
+   * limit.
    *
-   * @throws ComposeException past the limit
+   * @throws ComposeException if the limit is exceeded
    */
   public void count(Place place, long characters) {
     size += characters;

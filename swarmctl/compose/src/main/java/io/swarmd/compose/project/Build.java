@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * The build settings of a service's image.
  *
- * @param context a folder, or an address
+ * @param context a directory, or an address
  * @param args those without a value are left out
  * @param ssh an id with its path; the default one has none
  */

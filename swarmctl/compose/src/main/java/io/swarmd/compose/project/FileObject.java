@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param name in the cluster, such as {@code shop_password}
  * @param external it exists already, and is neither created nor removed
  * @param environment the variable that has the data
- * @param content the data, as the file says it or the variable has it; absent if the variable is not set
+ * @param content the data, inline or from the variable; absent if the variable is not set
  */
 public record FileObject(String name, boolean external, Optional<Path> file, Optional<String> environment,
     Optional<String> content, Map<String, String> labels, Optional<String> driver, Map<String, String> driverOpts,

@@ -22,15 +22,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A parsed Compose project. Services, networks and so on are sorted by their keys, which are the names that the files have for
- * them.
+ * A parsed Compose project. Services, networks and so on are sorted by their keys in the files.
  *
- * @param directory where relative paths begin
- * @param files that were read first; not those that they include or extend
+ * @param directory base of relative paths
+ * @param files the top-level files, without those they include or extend
  * @param inactiveServices those whose profiles are not active
- * @param awaitedServices those whose completion a service waits for, also one that is not active
+ * @param awaitedServices those whose completion any service, active or not, waits for
  * @param warnings to show to the user
- * @param source all of it in long form, with places
+ * @param source the whole project in long form, with positions
  */
 public record Project(
     String name,
@@ -80,9 +79,9 @@ public record Project(
   }
 
   /**
-   * Where an attribute stands, for messages.
+   * The position of an attribute, for messages.
    *
-   * @param path such as {@code "services", "web", "ports", "0"}. If it is not there, the place is that of what is around it
+   * @param path such as {@code "services", "web", "ports", "0"}. If absent, the position of its nearest parent is used
    */
   public Place place(String... path) {
     Value value = source;

@@ -12,11 +12,11 @@ import java.util.Set;
  * A service with all its attributes.
  *
  * @param pullPolicy always, never, missing, build, daily, weekly or every_TIME
- * @param dependsOn by service. Those that are not required and not there are left out
- * @param provider makes the service in place of containers
+ * @param dependsOn by service; missing optional dependencies are omitted
+ * @param provider provides the service instead of containers
  * @param models keys of the project's models
- * @param attributes names of those that the service has, such as {@code ports}; see {@link Project#place}
- * @param extensions the user's own attributes, which begin with {@code x-}
+ * @param attributes names of the attributes set, such as {@code ports}; see {@link Project#place}
+ * @param extensions the attributes that begin with {@code x-}
  */
 public record Service(
     String name,
@@ -47,7 +47,7 @@ public record Service(
    */
   public record Dependency(Condition condition, boolean restart, boolean required) {}
 
-  /** Commands around the start and the end of a container. */
+  /** Lifecycle hooks of a container. */
   public record Hooks(List<Hook> preStart, List<Hook> postStart, List<Hook> preStop) {}
 
   public record Hook(Optional<List<String>> command, Optional<String> image, Optional<String> user, boolean privileged,

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Files, folders and devices that a container sees. */
+/** Files, directories and devices that a container sees. */
 public record Storage(
     List<Mount> volumes,
     List<String> tmpfs,

@@ -38,11 +38,11 @@ public final class EnvFile {
   }
 
   /**
-   * @param file as messages name it
-   * @param outer variables that win over those of files where a value uses them, and that a name without a value takes
-   * @param earlier what earlier files have
-   * @param report gets the variables that values use and that are not set, such as the parts of a password with dollar signs
-   * @return those of earlier files, changed by this one
+   * @param file the file name for messages
+   * @param outer variables that take precedence in interpolation, and supply names without a value
+   * @param earlier variables from earlier files
+   * @param report receives referenced but unset variables, such as the parts of a password with dollar signs
+   * @return the earlier variables, overridden by this file
    */
   public static Map<String, String> read(String text, String file, UnaryOperator<String> outer, Map<String, String> earlier,
       Report report) {
@@ -55,7 +55,7 @@ public final class EnvFile {
     return reader.values;
   }
 
-  /** The format {@code raw}: values stand as they are, with quotes and dollar signs, and only whole lines are comments. */
+  /** The format {@code raw}: values are literal, including quotes and dollar signs, and only whole lines are comments. */
   public static Map<String, String> readRaw(String text, String file, UnaryOperator<String> outer, Map<String, String> earlier) {
     EnvFile reader = new EnvFile(text, file, outer, earlier);
     text.lines().forEach(line -> {

@@ -31,8 +31,8 @@ public final class Template {
   }
 
   /**
-   * @param variables gives null for those that are not set
-   * @param unset hears the names of variables that are not set and have no default
+   * @param variables returns null for unset variables
+   * @param unset receives the names of unset variables that have no default
    */
   public static String fill(String text, UnaryOperator<String> variables, Consumer<String> unset) throws Failure {
     return text.indexOf('$') < 0 ? text : new Template(variables, unset).fill(text);

@@ -33,7 +33,7 @@ final class YamlParser {
 
   /** The tag of unquoted scalars, which Compose resolves by its own rules. */
   static final Tag PLAIN = new Tag("plain");
-  /** A non-breaking space where YAML needs a blank. Elsewhere it is a part of a text. */
+  /** A non-breaking space where YAML needs a space. Elsewhere it is part of a string. */
   static final Pattern PASTED_BLANK = Pattern.compile("^[\\s-]*\u00A0|:\u00A0|\u00A0$");
   static final String PASTED = "has a non-breaking space, as pasted from a web page: type a normal space instead";
 
@@ -106,7 +106,7 @@ final class YamlParser {
         }
       }
     } catch (YamlEngineException malformed) {
-      // The next reading says why.
+      // The next parse reports the error.
       System.arraycopy(original, known, result, known, original.length - known);
     }
     return new String(result, 0, result.length);

@@ -38,8 +38,8 @@ public final class YamlReader {
   }
 
   /**
-   * @param file as messages name it
-   * @param root hears of errors that do not keep the rest from being read
+   * @param file the file name for messages
+   * @param root receives non-fatal errors
    * @throws ComposeException if this is not YAML
    */
   public static List<Value> read(String text, String file, Attribute root) {

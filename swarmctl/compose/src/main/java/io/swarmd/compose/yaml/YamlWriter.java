@@ -41,7 +41,7 @@ public final class YamlWriter {
   }
 
   private void indent(int indent) {
-    // The first attribute of an item stands beside its dash.
+    // An item's first attribute shares the line of its dash.
     if (!out.isEmpty() && out.charAt(out.length() - 1) != '\n') {
       return;
     }

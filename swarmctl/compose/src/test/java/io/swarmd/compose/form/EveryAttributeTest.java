@@ -26,7 +26,7 @@ class EveryAttributeTest {
 
   /** They are gone once the project is read. */
   private static final Set<String> USED_UP = Set.of("extends", "env_file", "label_file", "profiles");
-  /** They concern work at one machine. {@link Service#attributes} names them. */
+  /** They only apply to local development. {@link Service#attributes} lists them. */
   private static final Set<String> WITHOUT_EFFECT = Set.of("attach", "develop");
 
   @Test

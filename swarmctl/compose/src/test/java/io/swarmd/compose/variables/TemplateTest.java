@@ -50,10 +50,10 @@ class TemplateTest {
       // required
       "${SET:?why}     | s",
       "${EMPTY?why}.   | .",
-      // in each other
+      // nested
       "${UNSET:-${EMPTY:-${SET}}}x | sx",
       "${UNSET:-${UNSET:-a}b}c     | abc",
-      // braces of the text itself
+      // literal braces
       "${UNSET:-{}}                | {}",
       "${UNSET:-{\"a\":{\"b\":1}}} | {\"a\":{\"b\":1}}",
       "${UNSET:-a{b}               | a{b"})

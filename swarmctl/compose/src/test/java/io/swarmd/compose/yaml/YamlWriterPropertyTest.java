@@ -16,7 +16,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 import net.jqwik.api.constraints.StringLength;
 
-/** What is written is read as the same. */
+/** Written YAML round-trips. */
 class YamlWriterPropertyTest {
 
   private static final Place PLACE = new Place("x", 1);
@@ -42,7 +42,7 @@ class YamlWriterPropertyTest {
     assertThat(writtenAndRead(possible)).isEqualTo(expected(possible));
   }
 
-  /** Signs that mean something in YAML, and texts that are no texts to other readers. */
+  /** YAML indicator characters, and strings that other parsers read as other types. */
   @Property(tries = 3000)
   void likewiseThoseThatLookLikeYaml(@ForAll @Size(min = 1, max = 5) List<Part> parts) {
     String text = String.join("", parts.stream().map(part -> part.text).toList());

@@ -49,7 +49,7 @@ public final class NetworkCheckCommand {
   }
 
   private static void run(Invocation in) {
-    OutputFormat.of(in); // refuses an invalid format before the test
+    OutputFormat.of(in); // rejects an invalid format before the test
     Network network = Objects.network(in.control(), in.argument());
     if (!NetworkTraits.overlay(network) || NetworkTraits.ingress(network)) {
       throw new CommandException("network " + in.argument() + " connects no tasks on different nodes: name another one");

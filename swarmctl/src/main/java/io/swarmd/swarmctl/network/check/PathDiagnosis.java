@@ -56,7 +56,7 @@ record PathDiagnosis(Map<String, NodeAddresses> nodes, boolean tunnelled, int da
 
   private record Cause(Kind kind, String advice) {}
 
-  /** An answer takes the reverse path, so a path that is closed in one direction gives no answers in either. */
+  /** A reply takes the reverse path, so a path blocked in one direction yields no replies in either. */
   List<WayFault> of(List<CheckedWay> paths) {
     Map<Boolean, List<CheckedWay>> within = paths.stream().collect(
         Collectors.partitioningBy(path -> path.getFromNodeId().equals(path.getToNodeId())));

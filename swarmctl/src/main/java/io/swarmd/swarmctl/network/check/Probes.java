@@ -28,10 +28,10 @@ final class Probes {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   /**
-   * The answer of a node.
+   * A node's response.
    *
-   * @param result empty if it did not test
-   * @param refusal the reason then
+   * @param result empty if it ran no test
+   * @param refusal the reason in that case
    */
   record Outcome(Optional<NetworkProbeResult> result, String refusal) {}
 
@@ -76,7 +76,7 @@ final class Probes {
 
   private static String reason(Status status) {
     return switch (status.getCode()) {
-      // An earlier release does not know this kind of connection, so that it misses what to connect to.
+      // An earlier release does not know this connection type, and reports a missing target.
       case INVALID_ARGUMENT -> throw new CommandException(
           "this manager is of an earlier release of swarmd, which cannot test networks: upgrade it, or ask another one");
       case DEADLINE_EXCEEDED -> "no answer within " + LIMIT.toSeconds() + " s";

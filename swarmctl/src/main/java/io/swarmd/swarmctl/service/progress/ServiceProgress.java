@@ -47,7 +47,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
   }
 
   /**
-   * Whether a task finds no node or cannot begin there, or the tasks of a slot keep failing. Each may go on for ever.
+   * Whether a task cannot be placed or started, or the tasks of a slot keep failing. Either may last forever.
    *
    * @param current the tasks with the current spec
    */
@@ -66,7 +66,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
             && failures(slot) >= (SlotTasks.newest(slot).getDesiredState() == TaskState.READY ? 1 : ENOUGH_ENDS));
   }
 
-  /** A node repeats a step that fails for now, such as getting the image, and shows the error meanwhile. */
+  /** A node retries a step that fails temporarily, such as the image pull, and reports the error meanwhile. */
   private static boolean isHeldUp(Task task) {
     int state = TaskStates.observed(task);
     return state <= TaskState.PENDING_VALUE || state < TaskState.RUNNING_VALUE && !task.getStatus().getErr().isEmpty();
@@ -100,7 +100,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
   private static ServiceProgress ofJob(Service job, ServiceStatus status, List<Task> current, String obstacle) {
     JobEnd end = JobEnd.of(job, current);
     long total = Replicas.completions(job, status) + (job.getSpec().hasGlobalJob() ? end.spent() : 0);
-    // The status may have been read before the first task of a global job was made.
+    // The status may have been read before the first task of a global job was created.
     boolean begun = !TimeLimit.isExceeded(job)
         && (job.getSpec().hasReplicatedJob() || !current.isEmpty() && (total > 0 || !end.live()));
     return new ServiceProgress(true, status.getCompletedTasks(), total, begun && status.getCompletedTasks() == total,
@@ -114,7 +114,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
         .filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING).count();
     long desired = status.getDesiredTasks();
     boolean unknownYet = service.getSpec().hasGlobal() && current.isEmpty();
-    // Whoever forbids restarts wants a task to run once, and it did.
+    // With restarts disabled a task is meant to run once, and it did.
     long ended = SlotTasks.givenUp(service, current).stream().filter(TaskStates::completed).count();
     boolean reached = running + ended == desired && status.getRunningTasks() == running && !unknownYet;
     UpdateState update = service.getUpdateStatus().getState();
@@ -133,10 +133,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
     return why.contains(obstacle.replaceFirst("^[A-Z]+: (task: )?", ""));
   }
 
-  /**
-   * Returns why the update stopped. A rollback that the user requested has the spec that he got; an automatic one has another
-   * spec.
-   */
+  /** Returns why the update stopped. A user's rollback has the requested spec; an automatic one has another. */
   private static Optional<String> stopped(Service asked, Service service) {
     String name = "service " + service.getSpec().getAnnotations().getName();
     String message = service.getUpdateStatus().getMessage();

@@ -24,7 +24,7 @@ public final class StackProgress {
   private final String stack;
   private final Progress.Display display;
   private final List<Followed> services = new ArrayList<>();
-  /** When the last service that does not wait for others was seen at work. */
+  /** When a service that waits for no other was last seen in progress. */
   private long lastWork;
 
   private StackProgress(Invocation in, String stack) {
@@ -35,9 +35,9 @@ public final class StackProgress {
   }
 
   /**
-   * Does nothing without the flag for waiting.
+   * Does nothing without the wait flag.
    *
-   * @param deployed each after those that it waits for, so that an error names the cause
+   * @param deployed in dependency order, so that an error names the root cause
    */
   public static void follow(Invocation in, String stack, List<Service> deployed) {
     if (Progress.isWanted(in)) {
@@ -103,7 +103,7 @@ public final class StackProgress {
     Followed(Service service) {
       name = service.getSpec().getAnnotations().getName();
       progress = new Progress(in, service, this, false);
-      // A new task may need the port or the room of one that is still stopping.
+      // A new task may need the port or resources of one that is still stopping.
       grace = WireTime.duration(service.getSpec().getTask().getContainer().getStopGracePeriod());
     }
 
@@ -114,7 +114,7 @@ public final class StackProgress {
         troubledSince = Optional.empty();
       }
       if (progress.isTroubled()) {
-        // Every new task is without a node for a moment, so trouble that is long over does not count.
+        // Every new task is briefly unassigned, so problems long past do not count.
         if (troubledSince.isEmpty() || in.nanos() - lastTrouble > PATIENCE.dividedBy(2).toNanos()) {
           troubledSince = Optional.of(in.nanos());
         }

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
 
-/** The causes that answers and known properties of nodes lead to. */
+/** The causes derived from probe results and node properties. */
 class PathDiagnosisTest {
 
   private final Map<String, NodeAddresses> nodes = new LinkedHashMap<>();

@@ -32,8 +32,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Keeps backups of the swarm in a folder of this manager, or in a target. The oldest go only once a new one is whole. Calls block
- * and are thread-safe.
+ * Stores swarm backups in a directory of this manager, or in a target. The oldest are removed only once a new one is complete.
+ * Calls block and are thread-safe.
  *
  * @param restic runs restic for a target
  */
@@ -46,7 +46,7 @@ public record BackupKeeper(Path folder, Function<BackupTarget, Restic> restic) {
       DateTimeFormatter.ofPattern("'swarm-'uuuuMMdd-HHmmss'.backup'").withZone(ZoneOffset.UTC);
   private static final Pattern OWN = Pattern.compile("swarm-\\d{8}-\\d{6}\\.backup");
 
-  /** @param target empty for the folder */
+  /** @param target empty for the directory */
   public KeptBackups keep(String target, StoreView view, Function<UnlockKey, Iterator<byte[]>> backup, Instant now)
       throws IOException {
     String key = SwarmBackupRecord.key(view.get(Table.SECRET, SwarmBackupRecord.KEY_ID));
@@ -77,7 +77,7 @@ public record BackupKeeper(Path folder, Function<BackupTarget, Restic> restic) {
       }
       DurableFile.rename(unfinished, made);
     } catch (IOException failure) {
-      // The log needs the room.
+      // The Raft log needs the space.
       Files.deleteIfExists(unfinished);
       throw new IOException("cannot write to " + folder + ": " + FileFailure.of(failure), failure);
     }
@@ -104,7 +104,7 @@ public record BackupKeeper(Path folder, Function<BackupTarget, Restic> restic) {
     try {
       there.run("forget", "--quiet", "--prune", "--group-by=host", "--keep-last=" + SwarmBackupRecord.KEPT, host, TAG);
     } catch (Restic.Failure failure) {
-      // A volume's backup may hold the repository for hours. The next run tidies up.
+      // A volume's backup may lock the repository for hours. The next run cleans up.
       if (failure.reason() != Restic.Reason.LOCKED) {
         throw failure;
       }

@@ -10,11 +10,11 @@ import io.swarmd.store.group.ManagerGroup;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Reaches the managers, which make backups of the swarm. */
+/** Client for the managers that create swarm backups. */
 @FunctionalInterface
 public interface BackupKeepers {
 
-  /** For a swarm that lives in memory, and has nowhere to keep backups. */
+  /** For an in-memory swarm, which cannot store backups. */
   BackupKeepers NONE = (_, _) -> CompletableFuture.failedFuture(new IllegalStateException("this swarm keeps no backups"));
 
   /**

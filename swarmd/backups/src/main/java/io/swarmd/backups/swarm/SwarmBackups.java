@@ -41,8 +41,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has each manager keep backups of the swarm, and one of them send backups to each target of the admins. Every place has its own
- * times, so one that is down holds up no other. A backup whose result was lost with a leader is made again.
+ * Schedules swarm backups on each manager, and from one manager to each admin target. Every destination has its own schedule, so
+ * an outage of one delays no other. A backup whose result was lost with a leader is repeated.
  */
 public final class SwarmBackups extends Reconciler<String> {
 
@@ -55,13 +55,13 @@ public final class SwarmBackups extends Reconciler<String> {
   private static final CallPolicy BACKUP = CallPolicy.withTimeout(Duration.ofMinutes(30));
   private static final int LONGEST_ERROR = 400;
 
-  /** @param requests how many there were when it began */
+  /** @param requests the request count when the run started */
   private record Run(long requests, Instant began, AsyncCall<KeptBackups> call) {}
 
   private final ManagerGroup managers;
   private final BackupKeepers keepers;
   private final SecureRandom secrets;
-  /** By place, until the result is stored. */
+  /** By destination, until the result is stored. */
   private final Map<String, Run> runs = new HashMap<>();
   private Instant first = Instant.MAX;
 
@@ -142,7 +142,7 @@ public final class SwarmBackups extends Reconciler<String> {
     }
   }
 
-  /** The places of now, with what is known of them. A team's target gets nothing: a backup has the secrets of all. */
+  /** The current destinations with their known state. Team targets are excluded: a backup contains everyone's secrets. */
   private List<BackupPlace> places(SwarmBackupState known, StoreView view, Instant now) {
     Stream<BackupPlace> ofManagers = managers.members().stream().map(Member::nodeId).distinct()
         .map(id -> BackupPlace.newBuilder().setNodeId(id).setName(NodeName.of(view.get(Table.NODE, id), id)).build())
@@ -164,7 +164,7 @@ public final class SwarmBackups extends Reconciler<String> {
 
   private static String reason(Throwable cause) {
     String text = VisibleText.value(Objects.requireNonNullElse(cause.getMessage(), cause.toString()))
-        .replaceFirst("^target \\S+: ", ""); // the place is named beside it
+        .replaceFirst("^target \\S+: ", ""); // the destination is shown separately
     return text.substring(0, Math.min(text.length(), LONGEST_ERROR));
   }
 

@@ -24,7 +24,7 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** The calls for the backups that managers make of the swarm, on the leader. They are for admins. */
+/** The admin-only calls for swarm backups, on the leader. */
 public final class SwarmBackupsService extends SwarmBackupsGrpc.SwarmBackupsImplBase {
 
   private final Environment environment;
@@ -50,7 +50,7 @@ public final class SwarmBackupsService extends SwarmBackupsGrpc.SwarmBackupsImpl
     });
   }
 
-  /** It writes, so the audit log says who got the keys. */
+  /** This is a write, so that the audit log records who got the keys. */
   @Override
   public void getBackupKeys(GetBackupKeysRequest request, StreamObserver<BackupKeys> observer) {
     calls.write(observer, () -> tx -> {
@@ -60,7 +60,7 @@ public final class SwarmBackupsService extends SwarmBackupsGrpc.SwarmBackupsImpl
     });
   }
 
-  /** Beside an older manager no backup is made. The keys of earlier ones are still shown. */
+  /** No backup is created while a manager runs an older release. The keys of earlier backups are still shown. */
   private static void requireNewManagers(Transaction tx) {
     UpgradeGate.refusal(tx, Need.SWARM_BACKUPS).ifPresent(why -> {
       throw new StoreException(StoreException.Reason.OLDER_MANAGERS, why);

@@ -1,2 +1,2 @@
-/** Has managers back the swarm up. */
+/** Scheduled swarm backups. */
 package io.swarmd.backups.swarm;

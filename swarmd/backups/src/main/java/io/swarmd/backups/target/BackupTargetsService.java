@@ -42,7 +42,7 @@ import java.util.concurrent.TimeUnit;
 /** Adds, lists and removes the targets of backups, on the leader. Members do so for those of their teams. */
 public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsImplBase {
 
-  /** For each run of restic. Somebody waits, and a call has a minute. */
+  /** For each restic run. A client is waiting, and calls time out after a minute. */
   public static final Duration PATIENCE = Duration.ofSeconds(20);
 
   /** No quota counts them. */
@@ -70,7 +70,7 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
     this.folders = folders;
   }
 
-  /** Blocks, and turns a failure into a refusal. */
+  /** Blocks, and converts a failure to a gRPC error. */
   public static <T> T withRestic(ResticWork<T> work) {
     return withRestic(TURNS, work);
   }
@@ -97,7 +97,7 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
     }
   }
 
-  /** Checks before anything is looked up, so that no error says whether others have such a target. */
+  /** Checks before any lookup, so that errors do not reveal other teams' targets. */
   private void checkOwn(String name) {
     Optional<User> user = CallingUser.current();
     Rights rights = policy.rightsOf(user, store.view());
@@ -133,7 +133,7 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
     });
   }
 
-  /** A folder stays with the node that has the name now. Any machine that joins later could claim that name. */
+  /** A directory stays with the node that has the name now. Any machine that joins later could claim that name. */
   private static BackupTarget withNode(BackupTarget asked, StoreView view) {
     return TargetSecrets.folder(asked).map(folder -> BackupTarget.newBuilder().setName(asked.getName())
             .setRepository(asked.getRepository()).setPassword(asked.getPassword()).setNodeId(node(folder.node(), view).getId()))

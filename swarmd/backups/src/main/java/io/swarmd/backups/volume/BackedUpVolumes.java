@@ -31,7 +31,7 @@ public final class BackedUpVolumes {
     return view.get(Table.RESOURCE, VolumeBackup.id(volume)).flatMap(VolumeBackup::of);
   }
 
-  /** For {@code volume ls}; empty if there is nothing to say. */
+  /** For {@code volume ls}; empty if there is nothing to report. */
   public static String status(String volume, StoreView view, Instant now) {
     int end = volume.lastIndexOf(VolumeBackup.BEFORE);
     return state(volume, view).map(state -> VolumeBackup.status(state, now))
@@ -46,14 +46,14 @@ public final class BackedUpVolumes {
     return view.find(Index.RESOURCE_BY_KIND, Index.kindKey(VolumeBackup.KIND));
   }
 
-  /** The labels of the service that was changed last. A team that may only mount the volume has no say. */
+  /** The labels of the most recently changed service. A team that may only mount the volume is ignored. */
   public static Optional<VolumeBackupPlan> plan(String volume, StoreView view) {
     return view.find(Index.SERVICE_BY_BACKUP, volume).stream().filter(service -> isOfOwner(service, volume, view))
         .max(Comparator.comparingLong((Service service) -> service.getSpecVersion().getIndex()).thenComparing(Service::getId))
         .map(service -> BackupLabels.of(service.getSpec()).get(volume));
   }
 
-  /** Whether the service is one of the admins, or of the team that has the volume. */
+  /** Whether the service belongs to the admins or to the volume's team. */
   public static boolean isOfOwner(Service service, String volume, StoreView view) {
     return Teams.of(service, view).filter(team -> !team.getName().equals(Targets.team(volume, view))).isEmpty();
   }
@@ -83,7 +83,7 @@ public final class BackedUpVolumes {
     return Homes.named(volume, view).flatMap(home -> view.get(Table.NODE, home.nodeId()));
   }
 
-  /** Why no backup can be made; empty if one can be tried. */
+  /** Why a backup is impossible; empty if one can be tried. */
   public static Optional<String> obstacle(String volume, VolumeBackupPlan plan, StoreView view) {
     if (target(volume, plan.getTarget(), view).isEmpty()) {
       return Optional.of(noTarget(volume, plan.getTarget(), view));

@@ -4,7 +4,7 @@ import io.swarmd.api.v1.VolumeStepAnswer;
 import io.swarmd.api.v1.VolumeStepCall;
 import java.util.concurrent.CompletableFuture;
 
-/** What the loop asks of nodes. No call blocks, and each ends within a minute. It fails if the node cannot be reached. */
+/** The backup loop's calls to nodes. Each is non-blocking, completes within a minute, and fails if the node is unreachable. */
 public interface BackupNodes {
 
   /** For clusters whose nodes cannot be reached. */
@@ -21,7 +21,7 @@ public interface BackupNodes {
     }
   };
 
-  /** Has the run's node begin its step, or say how that goes. */
+  /** Starts the current step on the run's node, or polls its progress. */
   CompletableFuture<VolumeStepAnswer> step(VolumeStepCall call);
 
   /** Returns whether the volume is gone. */

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks nodes for the steps of backups, over this manager's connections. Thread-safe. */
+/** Runs backup steps on nodes, over this manager's connections. Thread-safe. */
 public record CalledBackupNodes(NodeRpc rpc) implements BackupNodes {
 
   private static final Duration ANSWER = Duration.ofSeconds(30);

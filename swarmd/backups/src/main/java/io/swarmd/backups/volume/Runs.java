@@ -23,15 +23,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** How the stored state of a volume's backups changes. Pure. */
+/** State transitions of a volume's backups. Pure. */
 final class Runs {
 
-  /** How long data stays that a restore has replaced. */
+  /** How long data replaced by a restore is retained. */
   static final Duration KEPT = Duration.ofDays(1);
 
   private Runs() {}
 
-  /** Takes over the labels, and begins a backup that is due. One that is due during another run is left out. */
+  /** Applies the labels and starts a backup if one is due. A backup due during another run is skipped. */
   static Optional<Instant> plan(VolumeBackupState.Builder state, StoreView view, Instant now) {
     Optional<VolumeBackupPlan> plan = BackedUpVolumes.plan(state.getVolume(), view);
     if (plan.isEmpty()) {
@@ -57,7 +57,7 @@ final class Runs {
     state.getRunBuilder().setStep(step).setStepBegan(WireTime.timestamp(now));
   }
 
-  /** The node has done its step. Returns what else has to be written with the state. */
+  /** Handles a step that the node has completed. Returns additional writes to commit with the state. */
   static List<Unit.Write> done(VolumeBackupState.Builder state, StoreView view, Instant now) {
     VolumeRun run = state.getRun();
     switch (run.getStep()) {
@@ -81,7 +81,7 @@ final class Runs {
     return List.of();
   }
 
-  /** @param error empty if all went well */
+  /** @param error empty on success */
   static void end(VolumeBackupState.Builder state, String error, Instant now) {
     VolumeRun run = state.getRunBuilder().setError(error).setEnded(WireTime.timestamp(now)).build();
     state.clearRun();
@@ -89,7 +89,7 @@ final class Runs {
       state.setLastBackup(run);
       return;
     }
-    // Before the swap it has only what was fetched. From then on it may have the old data.
+    // Before the swap the spare volume holds only downloaded data. Afterwards it may hold the old data.
     state.setLastRestore(run).addReplacedBuilder().setNodeId(run.getNodeId()).setVolume(run.getSpare())
         .setUntil(WireTime.timestamp(run.getStep() == Step.SWAP ? now.plus(KEPT) : now));
   }
@@ -101,12 +101,12 @@ final class Runs {
     BackedUpVolumes.home(volume, view).filter(old -> !old.getId().equals(node.getId()))
         .ifPresent(old -> state.addReplacedBuilder()
         .setNodeId(old.getId()).setVolume(volume).setUntil(WireTime.timestamp(now.plus(KEPT))).setAway(NodeFitness.down(old)));
-    // It is other data now, so no copy from a move may count as an older one of it.
+    // The data was replaced, so a copy left by a move must not count as an older version of it.
     VolumeHome home = before.map(old -> old.forgotten(stored.get())).orElse(VolumeHome.undecided(volume)).on(node);
     return Records.putting(view, Table.RESOURCE, home.resource(stored));
   }
 
-  /** Whether the data is to stay for good: a user has made it a home, or has given up the home that took its place. */
+  /** Whether to keep the data permanently: a user has made it a home, or has unpinned the home that replaced it. */
   static boolean isTakenBack(ReplacedData data, String volume, StoreView view) {
     Optional<VolumeHome> home = Homes.named(data.getVolume(), view);
     return !data.getVolume().equals(volume) ? home.isPresent()

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** Calls the node that has a target's folder, for this manager and for nodes that back up or restore. On every manager. */
+/** Calls the node that has a target's directory, for this manager and for nodes that back up or restore. On every manager. */
 public final class TargetFoldersService extends TargetFoldersGrpc.TargetFoldersImplBase {
 
   /** Enough for one part over a slow link. */
@@ -81,7 +81,7 @@ public final class TargetFoldersService extends TargetFoldersGrpc.TargetFoldersI
     }
   }
 
-  /** The folder comes from the target, never from the caller. */
+  /** The directory comes from the target, never from the caller. */
   private CompletableFuture<FolderAnswer> ask(BackupTarget target, FolderCall call) {
     TargetSecrets.Folder folder = TargetSecrets.folder(target).orElseThrow();
     Optional<Node> node = store.view().get(Table.NODE, target.getNodeId());

@@ -44,23 +44,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Backs volumes up and restores them (docs/services/volume-backups.md). The keys are names of volumes.
+ * Backs up and restores volumes (docs/services/volume-backups.md). The keys are volume names.
  *
- * <p>A step is stored before a node is asked for it, and a node takes the same request again as a question. So a new leader
- * goes on where the last one was. No service is changed: tasks are asked to stop, and the scheduler holds their successors back
- * while the stored step says so.
+ * <p>A step is stored before it is sent to a node, and the node treats a repeated request as a status query, so a new leader can
+ * resume. No service is changed: tasks are asked to stop, and the scheduler holds their replacements while the stored step
+ * requires it.
  */
 public final class VolumeBackups extends Reconciler<String> {
 
   private static final Logger log = LoggerFactory.getLogger(VolumeBackups.class);
-  /** Tasks are looked at only during a run, so that their changes never wake this loop. */
+  /** Tasks are polled during a run only, so that task changes never wake this loop. */
   private static final Duration LOOK = Duration.ofMillis(250);
   private static final Duration RETRY = Duration.ofSeconds(2);
   private static final CallPolicy NODE_CALL = CallPolicy.withTimeout(Duration.ofMinutes(1)).retryAfter(RETRY, RETRY);
   private static final Duration LONGEST_WAIT = Duration.ofHours(6);
   private static final Duration LONGEST_STOP = Duration.ofMinutes(15);
   private static final Duration LONGEST_SILENCE = Duration.ofMinutes(2);
-  /** For the result of a run that nothing else keeps, and between tries to remove old data. */
+  /** Retention of a run's result that nothing else keeps, and the retry interval for removing old data. */
   private static final Duration HOUR = Duration.ofHours(1);
   private static final int LONGEST_ERROR = 500;
 
@@ -268,7 +268,7 @@ public final class VolumeBackups extends Reconciler<String> {
       return Optional.of(data);
     }
     if (NodeFitness.down(node) || data.getAway()) {
-      // A lost home that comes back may have newer data than the backup had.
+      // A lost home node that returns may have newer data than the backup.
       removing.remove(data);
       return Optional.of(data.toBuilder().setAway(NodeFitness.down(node))
           .setUntil(WireTime.timestamp(now.plus(NodeFitness.down(node) ? HOUR : Runs.KEPT))).build());

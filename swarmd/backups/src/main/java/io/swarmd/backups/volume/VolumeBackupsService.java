@@ -62,7 +62,7 @@ import java.util.concurrent.Semaphore;
 public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsImplBase {
 
   private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS").withZone(ZoneOffset.UTC);
-  /** Each takes the room of the volume for a day. */
+  /** Each uses the volume's size in disk space for a day. */
   private static final int MOST_REPLACED = 20;
   private static final int LONGEST_NAME = 220;
 
@@ -72,7 +72,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   private final Executor workers;
   private final Restic.Folders folders;
   private final StoredPolicy policy = new StoredPolicy();
-  /** A dump lasts as long as its reader wants, so it takes no turn from lists and restores. */
+  /** A dump lasts as long as its reader wants, so it shares no permits with lists and restores. */
   private final Semaphore dumpTurns = new Semaphore(4, true);
 
   /** @param workers compute and send the responses, and wait for restic */
@@ -84,7 +84,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     this.folders = folders;
   }
 
-  /** Checks before anything is looked up, so that no error says whether another team has such a volume. */
+  /** Checks before any lookup, so that errors do not reveal other teams' volumes. */
   private void checkOwn(String volume) {
     if (!VolumeNames.isValid(volume) || VolumeNames.isFolder(volume) || volume.length() > LONGEST_NAME) {
       throw Refusal.invalidArgument("volume: '" + VisibleText.value(volume) + "' is not the name of a local volume");
@@ -128,7 +128,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   private static VolumeRun begin(Transaction all, String volume, VolumeRun run) {
     Optional<Resource> stored = Records.get(all, Table.RESOURCE, VolumeBackup.id(volume));
     VolumeBackupState state = stored.flatMap(VolumeBackup::of).orElse(VolumeBackupState.newBuilder().setVolume(volume).build());
-    // A backup that only waits gives way to a restore.
+    // A restore preempts a queued backup.
     if (state.hasRun() && !(VolumeBackup.isRestore(run) && state.getRun().getStep() == VolumeRun.Step.WAIT)) {
       throw Refusal.failedPrecondition("volume " + volume + " is busy: " + VolumeBackup.status(state, Instant.EPOCH));
     }
@@ -186,7 +186,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
         throw Refusal.failedPrecondition(why + ": change the constraint first, or choose another node with --node");
       });
     }
-    // Without a home nothing says which tasks have to stop.
+    // Without a home it is unknown which tasks must stop.
     if (Homes.named(volume, view).isEmpty() && view.all(Table.TASK).stream()
         .anyMatch(task -> TaskStates.onAgent(task) && Homes.mountedBy(task).contains(volume))) {
       throw Refusal.failedPrecondition("volume " + volume + " is in use and has no home: first run \"swarmctl volume home "

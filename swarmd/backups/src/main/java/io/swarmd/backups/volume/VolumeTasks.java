@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /** The tasks that may use a volume now, on its home and on the node of a run. Pure. */
 record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
 
-  /** Tasks on a lost node are left out, as nobody can wait for them. Those of global services have other volumes. */
+  /** Excludes tasks on a lost node, which cannot be awaited, and tasks of global services, which have other volumes. */
   static VolumeTasks of(String volume, String nodeId, StoreView view) {
     return new VolumeTasks(volume, Stream.concat(Stream.of(nodeId), BackedUpVolumes.home(volume, view).map(Node::getId).stream())
         .distinct().filter(id -> view.get(Table.NODE, id).filter(node -> !NodeFitness.down(node)).isPresent())
@@ -40,7 +40,7 @@ record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
         .filter(mount -> Homes.of(task, mount, view).filter(home -> home.name().equals(volume)).isPresent());
   }
 
-  /** A job would lose its work by a stop, and an update would take it for a failure. */
+  /** Stopping would lose a job's work, and an update would count it as a failure. */
   boolean areBusy() {
     return tasks.stream().anyMatch(task -> task.hasJobIteration() && TaskStates.wanted(task)
         || service(task).map(service -> service.getUpdateStatus().getState())
@@ -49,7 +49,8 @@ record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
   }
 
   /**
-   * A restart policy could take the stop for the end of a slot. There no task speaks for the slot, so it is filled as a new one.
+   * A restart policy could treat the stop as final for a slot. In that case no task determines the slot's state, so it is
+   * refilled.
    */
   List<Unit.Write> stop() {
     List<Task> silenced = tasks.stream().filter(task -> TaskStates.wanted(task) && !task.hasJobIteration() && mayBeLast(task))
@@ -71,7 +72,7 @@ record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
   }
 
   /**
-   * The task for a dump command: one that writes the volume, if there is one. A member's command gets no more than members may.
+   * The task for a dump command, preferably one that writes the volume. A team member's command is limited to member privileges.
    */
   Optional<Task> forDump() {
     return tasks.stream().filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING
@@ -80,7 +81,7 @@ record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
             .thenComparing(task -> task.getServiceAnnotations().getName()).thenComparingLong(Task::getSlot));
   }
 
-  /** The command is that of the task's own service, so that no service lends its rights to the labels of another. */
+  /** The command comes from the task's own service, so that no service's labels run with the privileges of another. */
   private boolean mayRunIn(Task task, Service service) {
     Optional<String> how = BackedUpVolumes.state(volume, view).map(state -> state.getRun().getPlan().getHow());
     return Optional.ofNullable(BackupLabels.of(service.getSpec()).get(volume)).map(VolumeBackupPlan::getHow).equals(how)

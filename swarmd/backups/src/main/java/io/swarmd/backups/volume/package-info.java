@@ -1,2 +1,2 @@
-/** Backs volumes up by their schedules, and restores them. */
+/** Scheduled backups and restores of volumes. */
 package io.swarmd.backups.volume;

@@ -84,7 +84,7 @@ public final class AccessCheck implements ServerInterceptor {
       this.role = RequiredRole.of(call.getMethodDescriptor().getFullMethodName());
     }
 
-    /** Ends the call unless the user may make it now. */
+    /** Closes the call unless the user is currently authorized. */
     boolean goesOn() {
       return passes(() -> {
         StoreView view = store.view();
@@ -120,7 +120,7 @@ public final class AccessCheck implements ServerInterceptor {
       }
     }
 
-    /** A manager that lags may learn of the policy while it sends a stream. A single answer is sent: its write is done. */
+    /** A lagging manager may learn of the policy during a stream. A unary response is always sent: its write is done. */
     @Override
     public void sendMessage(A message) {
       if (getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY || passes(() -> checkRole(store.view()))) {
@@ -248,7 +248,7 @@ public final class AccessCheck implements ServerInterceptor {
       onResync(changes.after());
     }
 
-    /** Whether the change can take rights away. */
+    /** Whether the change can revoke rights. */
     @Override
     public boolean isWokenBy(Change<?> change, StoreView state) {
       return change.id().equals(Policy.ID)

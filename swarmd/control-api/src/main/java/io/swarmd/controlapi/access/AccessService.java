@@ -42,7 +42,7 @@ import java.util.stream.Collectors;
 /** Checks, stores and shows the access policy (docs/reference/teams/policy.md, section 1). */
 public final class AccessService extends AccessGrpc.AccessImplBase {
 
-  /** Limit of faults, and of services, that one answer names. */
+  /** Maximum number of errors, and of services, listed in one response. */
   private static final int MOST_NAMED = 20;
 
   /** Limit of objects in one test, whose calls one worker makes in a row. */
@@ -163,7 +163,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
     });
   }
 
-  /** The answer shows what the user sees, so only admins may ask for somebody else. */
+  /** The response shows what the user sees, so only admins may test as another user. */
   private User tested(User named, Optional<User> caller, StoreView state) {
     if (!policies.rightsOf(caller, state).admin()) {
       return caller.filter(own -> own.getName().equals(named.getName()) && own.getGroupsList().containsAll(named.getGroupsList()))

@@ -85,7 +85,7 @@ final class DryRunDeployment {
         () -> run.write(new Services().remove(RemoveServiceRequest.newBuilder().setServiceId(stored.getId()).build()))));
   }
 
-  /** A deploy never changes networks and volumes that are there. */
+  /** A deploy never changes existing networks and volumes. */
   private void createOnce(Table<?> table, String name, Runnable create) {
     boolean present = named(table, name).isPresent();
     attempt(table, name, present ? Action.KEEP : Action.CREATE, present ? () -> {} : create);
@@ -115,7 +115,7 @@ final class DryRunDeployment {
             () -> run.write(configs.create(CreateConfigRequest.newBuilder().setSpec(spec).build()))));
   }
 
-  /** A service is tried without the objects that it misses, so that its own refusal shows at once too. */
+  /** A service is tested without its missing objects, so that its own errors are reported too. */
   private void put(ServiceSpec wanted) {
     String name = wanted.getAnnotations().getName();
     Optional<Service> stored = named(Table.SERVICE, name)

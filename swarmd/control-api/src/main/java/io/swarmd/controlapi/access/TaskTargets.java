@@ -30,7 +30,7 @@ final class TaskTargets {
     this.visible = new VisibleObjects(view, rights);
   }
 
-  /** Throws unless all that the first message of a stream names is the user's own. */
+  /** Throws unless the user owns everything that the stream's first message refers to. */
   static void check(Message request, User user, Rights rights, StoreView view) {
     TaskTargets targets = new TaskTargets(user, rights, view);
     switch (request) {

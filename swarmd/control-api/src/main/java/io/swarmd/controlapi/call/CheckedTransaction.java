@@ -137,7 +137,7 @@ final class CheckedTransaction implements Transaction {
         .orElseThrow(() -> new StoreException(StoreException.Reason.NOT_FOUND));
   }
 
-  /** Notes a write, and returns what the caller may get of the object. */
+  /** Records a write, and returns the object as the caller may see it. */
   private <T extends Message> T written(Table<T> table, T object) {
     if (object instanceof Service) {
       writtenServices.add(table.id(object));
@@ -195,8 +195,8 @@ final class CheckedTransaction implements Transaction {
   }
 
   /**
-   * Managers run the previous spec without asking anybody: after a failed update, and beside canaries or a second set. So a spec
-   * that the team may not have is dropped where they could return to it, and a change that needs it is refused.
+   * Managers run the previous spec without authorization: after a failed update, and alongside canaries or a second set. So a
+   * spec forbidden to the team is dropped where they could roll back to it, and a change that needs it is rejected.
    */
   private Service withoutForbiddenReturn(Service service) {
     Optional<String> why = SpecChange.mayReturnByItself(service)
@@ -251,7 +251,7 @@ final class CheckedTransaction implements Transaction {
     }
   }
 
-  /** Members set and forget the nodes of their own slots and volumes. Operators say where a volume moves to. */
+  /** Members pin and unpin their own slots and volumes. Operators choose where a volume moves. */
   private void checkResource(Resource old, Resource changed) {
     Resource asked = Table.RESOURCE.withMeta(changed, old.getMeta());
     Optional<Node> node = DataHome.of(asked).flatMap(home -> head.get(Table.NODE, home.nodeId()));
@@ -314,7 +314,7 @@ final class CheckedTransaction implements Transaction {
         .equals(changed.toBuilder().clearStatus().clearAnnotations().build());
   }
 
-  /** What the caller may write comes whole, so that no blanks are written back. */
+  /** Objects that the caller may write are not redacted, so that no blank fields are written back. */
   private <T extends Message> Optional<T> readable(T object) {
     boolean whole = visible.owns(object)
         || rights.operator() && (object instanceof Node || object instanceof Cluster || object instanceof Task

@@ -69,7 +69,7 @@ record OlderLeader(Store store, Node node) {
     };
   }
 
-  /** The caller would take gRPC's own text for one about the manager that it has asked. */
+  /** The caller would assume that gRPC's own message refers to the manager it called. */
   private Status explained(Status status) {
     return status.getCode() == Status.Code.UNIMPLEMENTED && String.valueOf(status.getDescription()).startsWith("Method not found")
         ? status.withDescription("the leader " + Release.nameWithVersion(node) + " cannot do that: it runs an earlier release "

@@ -35,7 +35,10 @@ final class HomeChoice {
     this.view = view;
   }
 
-  /** Of the nodes that can run all, prefers one with room for what they reserve, then one that none avoids, then an idle one. */
+  /**
+   * Among the nodes that can run all services, prefers one that fits their reservations, then one that none avoids, then an idle
+   * one.
+   */
   Optional<Node> of(List<ServiceSpec> users, Predicate<Node> allowed) {
     List<Service> services = users.stream().map(spec -> Service.newBuilder().setSpec(spec).build()).toList();
     Predicate<Node> canRun = services.stream().map(service -> NodeRules.canRun(service, Teams.of(service, view)))

@@ -31,7 +31,7 @@ final class HomeMoves {
   private HomeMoves() {}
 
   /**
-   * The new node of each volume that a service mounts. Folders stay, and so do the volumes that their services mount.
+   * The new node of each volume that a service mounts. Directories stay, and so do the volumes that their services mount.
    *
    * @param wanted the id of the node that a user chose; else empty
    * @throws StatusRuntimeException if another volume cannot move, or if all have to stay
@@ -55,7 +55,7 @@ final class HomeMoves {
         staying.add(fixed.get());
         continue;
       }
-      // An earlier move may have taken some of them already, or be under way.
+      // An earlier move may have moved some of them already, or be in progress.
       Set<String> others = group.stream().map(name -> homes.get(name).nodeId()).filter(id -> !id.equals(source.getId()))
           .collect(Collectors.toSet());
       Predicate<Node> allowed = node -> !node.getId().equals(source.getId()) && Sticky.copies(node)

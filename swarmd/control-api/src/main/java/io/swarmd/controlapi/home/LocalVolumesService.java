@@ -75,7 +75,7 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
         .ifPresent(own -> response.setNodeId(own.nodeId()));
     Map<String, List<VolumeCopy>> copies = new HashMap<>();
     if (!request.getStoredOnly() && (all || !names.isEmpty())) {
-      // Any path can be asked for, and what runs with it is the machine's business.
+      // Any path can be queried, and which containers use it is private to the host.
       List<String> asked = all ? List.of()
           : names.stream().filter(name -> rights.admin() || !VolumeNames.isFolder(name)).toList();
       LocalVolumesCall call = LocalVolumesCall.newBuilder().addAllNames(asked).setMeasure(request.getMeasure()).build();
@@ -98,7 +98,7 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
         .flatMap(service -> VolumeNames.of(service.getSpec()).stream()).filter(name -> !VolumeNames.isFolder(name))).toList();
   }
 
-  /** Returns the volumes of all nodes, and adds the nodes that gave no answer to the response. */
+  /** Returns the volumes of all nodes, and adds unresponsive nodes to the response. */
   private List<VolumeCopy> ask(LocalVolumesCall call, StoreView view, ListLocalVolumesResponse.Builder response) {
     List<Node> engines = VolumeNodes.withEngines(view);
     Map<String, NodeVolumes> answers = nodes.ask(

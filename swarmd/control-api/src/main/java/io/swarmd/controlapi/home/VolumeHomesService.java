@@ -70,7 +70,7 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     });
   }
 
-  /** Checks before anything is looked up, so that no error says whether another team has such a volume. */
+  /** Checks before any lookup, so that errors do not reveal other teams' volumes. */
   private void checkOwn(List<String> names) {
     checkNames(names);
     Optional<User> user = CallingUser.current();
@@ -121,7 +121,7 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     });
   }
 
-  /** A home that has got a node since the caller looked decides for its group. */
+  /** A home that was assigned a node since the caller read it determines its group's node. */
   private static void create(Transaction tx, List<String> names, String chosen, CreateHomesResponse.Builder response) {
     List<VolumeHome> homes = names.stream().distinct().map(name -> read(tx, name).orElse(VolumeHome.undecided(name))).toList();
     Optional<VolumeHome> decided = homes.stream().filter(home -> !home.isForgotten()).findFirst();
@@ -219,7 +219,7 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     });
   }
 
-  /** @param whole false if only a copy beside the home goes */
+  /** @param whole false if only a copy outside the home is deleted */
   private static List<Node> toClear(RemoveLocalVolumeRequest request, Optional<VolumeHome> home, boolean whole, StoreView view) {
     String name = request.getName();
     if ((whole || home.filter(its -> !its.isForgotten()).isEmpty()) && !new VolumeUses(view).services(name).isEmpty()) {

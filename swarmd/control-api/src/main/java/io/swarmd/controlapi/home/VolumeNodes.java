@@ -17,11 +17,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks nodes about their local volumes. */
+/** Queries nodes for their local volumes. */
 @FunctionalInterface
 public interface VolumeNodes {
 
-  /** Completes in a bounded time, with each node's answer by its id. A node that fails has the reason in it. */
+  /** Completes in bounded time, with the responses by node id. A failed node's response contains the reason. */
   CompletableFuture<Map<String, NodeVolumes>> ask(List<String> nodeIds, LocalVolumesCall call);
 
   /** The nodes that may have volumes, by name. A stock Docker Engine reports no executor. */
@@ -32,7 +32,7 @@ public interface VolumeNodes {
         .sorted(Comparator.comparing(NodeName::of)).toList();
   }
 
-  /** Why a node is not asked; empty if it is. */
+  /** Why a node cannot be queried; empty if it can. */
   static Optional<UnaskedNode> obstacle(Node node) {
     if (NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE) {
       return Optional.of(unasked(node, "it is a stock Docker Engine", false));

@@ -26,7 +26,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The services and tasks that mount each local volume and folder, in one state of the store. Reads all services. Immutable. */
+/**
+ * The services and tasks that mount each local volume and directory, in one state of the store. Reads all services. Immutable.
+ */
 public final class VolumeUses {
 
   private final StoreView view;

@@ -110,7 +110,7 @@ public final class LoginService extends LoginGrpc.LoginImplBase {
         throw Refusal.of(Status.ABORTED, "the login provider has just changed: log in again");
       }
       UserCA stored = authority(tx).orElseGet(() -> store(tx, authority));
-      // Of two first logins at once, one makes the CA.
+      // Of two concurrent first logins, only one creates the CA.
       return stored.equals(authority) ? issued : UserAuthority.issue(stored, key, issued.getUser(), environment.now());
     };
   }
@@ -155,7 +155,7 @@ public final class LoginService extends LoginGrpc.LoginImplBase {
                 .clearDeviceAuthorizationEndpoint().build().toByteString()))));
   }
 
-  /** The users' CA, if it was made for the present provider. */
+  /** The users' CA, if it was created for the current provider. */
   private Optional<UserCA> authority(StoreView view) {
     UserCA stored = cluster(view).getUserCa();
     return digest(view).filter(stored.getProviderDigest()::equals).map(same -> stored);

@@ -29,8 +29,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Refuses changes after which a route would not be served (docs/reference/routes.md, 1.2). The checks run in the transaction, so
- * of two callers only one gets a name. Only what a change adds counts, so that a service can always be mended.
+ * Rejects changes after which a route would not be served (docs/reference/routes.md, 1.2). The checks run in the transaction, so
+ * only one of two callers gets a name. Only additions are checked, so that a service can always be fixed.
  */
 public final class RouteUse {
 
@@ -82,7 +82,7 @@ public final class RouteUse {
     checkPortsAreFree(tx, all, table.settings());
   }
 
-  /** The service of the doors comes a moment after the first route, and a deploy is checked before either exists. */
+  /** The proxy service is created shortly after the first route, and a deploy is checked before either exists. */
   private static void checkKeepsOffDoors(StoreView all, ServiceSpec before, ServiceSpec spec) {
     for (int port : UnreadableRecordException.skipping(() -> Door.ports(RouteTable.settings(all))).orElse(List.of())) {
       if (publishes(spec, port) && !publishes(before, port) && !RouteTable.of(all).served().isEmpty()) {

@@ -36,7 +36,7 @@ final class TagResolution {
   /** The manager that the client called. That forwards a call from its own socket under its own name. */
   private final String managerId = Caller.current().forwardedBy().orElse(Caller.current().nodeId());
 
-  /** What an update stores as the meaning of its tag, and why it must not start. */
+  /** The resolved image that an update stores, and why the update must not start, if so. */
   record Decision(Optional<ResolvedImage> resolved, Optional<ImageLookup.Missing> missing) {}
 
   /** Call this in the context of the client's call. */
@@ -74,7 +74,7 @@ final class TagResolution {
       if (resolved.isPresent() && !resolved.equals(ResolvedImages.of(kept))) {
         return CompletableFuture.completedFuture(new Decision(resolved, Optional.empty()));
       }
-      // New tasks ask the registry themselves if the answer is unknown. That alone is no reason to replace any.
+      // If the tag is unresolved, new tasks query the registry themselves. That alone is no reason to replace any.
       return checked(stored, replacesTasks ? ResolvedImages.with(kept, resolved) : kept, view);
     });
   }

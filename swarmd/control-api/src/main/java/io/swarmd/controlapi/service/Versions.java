@@ -33,7 +33,7 @@ final class Versions {
     Records.delete(tx, Table.RESOURCE, serviceId);
   }
 
-  /** If the request names a version to go back to, returns the request with the spec for that. */
+  /** If the request names a version to roll back to, returns the request with that version's spec. */
   static UpdateServiceRequest resolve(UpdateServiceRequest request, StoreView view) {
     if (request.getRollbackTo() == 0) {
       return request;

@@ -63,11 +63,11 @@ public final class AccessCheck extends Handler.Abstract {
   /**
    * Creates the check.
    *
-   * @param gateway answers the gRPC calls of all users
+   * @param gateway serves the gRPC calls of all users
    * @param forAdmins run before the server's routes
-   * @param ownTasks answers members about the containers of tasks; it throws the refusals that no manager has seen
-   * @param forOthers has the routes for all who are no admins
-   * @param forViewerSocket takes their place at the socket for viewers
+   * @param ownTasks serves members' requests for task containers; throws the rejections that no manager has seen
+   * @param forOthers the routes for non-admins
+   * @param forViewerSocket replaces them on the viewer socket
    */
   public AccessCheck(KnownPolicy policies, AuditReporter audit, Logins logins, Step gateway, List<Step> forAdmins, Step ownTasks,
       FrontHandler forOthers, FrontHandler forViewerSocket) {
@@ -100,10 +100,10 @@ public final class AccessCheck extends Handler.Abstract {
       audit(request, path, refused);
       return forOthers.refuse(request, refused, response, callback);
     }
-    // A join may bring a policy, and its client should still get the answer.
+    // A join may bring a policy, and its client should still get the response.
     if (!caller.user().getOwnsMachine() && !path.equals("/swarm/join")) {
       remember(caller, request, response);
-      if (!policies.last().equals(before)) { // the change has not found this request yet
+      if (!policies.last().equals(before)) { // the change listener missed this request
         closeWhatLostRights();
       }
     }

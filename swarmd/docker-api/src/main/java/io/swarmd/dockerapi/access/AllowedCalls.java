@@ -47,7 +47,7 @@ final class AllowedCalls {
   private static final List<Rule> RULES = List.of(
       new Rule(Role.ANY, "GET", "/(version|info|events)"),
       new Rule(Role.ANY, "GET", "/(services|tasks|nodes|networks|secrets|configs|volumes)(/ID)?"),
-      // "docker inspect" asks for these first, and goes on only after "not found".
+      // "docker inspect" requests these first, and continues only after "not found".
       new Rule(Role.ANY, "GET", "/(containers/ID|images/.+|plugins/.+)/json"),
       new Rule(Role.MEMBER, "GET", "/(services|tasks)/ID/logs"),
       new Rule(Role.MEMBER, "GET", "/distribution" + IMAGE + "/json"),
@@ -71,12 +71,12 @@ final class AllowedCalls {
 
   private AllowedCalls() {}
 
-  /** Whether the socket for viewers answers this call beside those of every role. */
+  /** Whether the viewer socket serves this call in addition to those open to every role. */
   static boolean isForViewerSocket(String method, String path) {
     return method.equals("GET") && OF_VIEWER_SOCKET.matcher(path).matches();
   }
 
-  /** What a user who is refused a call can do in its place; empty if nothing. */
+  /** An alternative to suggest for a denied call; empty if none. */
   static String advice(String path) {
     return path.equals("/containers/json") ? "; 'docker service ps' lists tasks, and 'swarmctl task exec' runs a command in one"
         : "";

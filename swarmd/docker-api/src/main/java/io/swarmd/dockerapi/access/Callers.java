@@ -66,7 +66,7 @@ final class Callers {
     if (loggedIn.isPresent()) {
       return new Caller(loggedIn.get(), policy);
     }
-    // The connection may be older than the end of the policy that let it in.
+    // The policy that admitted the connection may have been removed since.
     if (peer.isEmpty() && listener instanceof Listener.TlsOrToken) {
       throw new Failure(401, "this address needs a client certificate, or a token of the access policy"
           + (policy.filter(rules -> rules.message().hasOidc()).isPresent() ? ": run 'swarmctl login'" : ""));
@@ -78,7 +78,7 @@ final class Callers {
     return new Caller(peer.map(machine::withAllGroups).orElse(CallingUser.UNKNOWN), policy);
   }
 
-  /** Looks once for each connection. */
+  /** Cached per connection. */
   static Optional<User> peer(Request request) {
     if (request.getConnectionMetaData().getAttribute(PEER) instanceof User known) {
       return Optional.of(known);
@@ -88,7 +88,7 @@ final class Callers {
     return peer;
   }
 
-  /** TLS looks at the time only in a full handshake, and a connection or session may last longer than a certificate. */
+  /** TLS checks expiry only in a full handshake, and a connection or session may outlive a certificate. */
   private static void refuseExpired(Request request) {
     RequestUser.certificates(request).stream().findFirst().map(own -> own.getNotAfter().toInstant())
         .filter(Instant.now()::isAfter).ifPresent(end -> {
@@ -102,7 +102,7 @@ final class Callers {
         .map(header -> header.substring(BEARER.length()).strip());
   }
 
-  /** Digests are compared, so the time that this takes says nothing about a token. */
+  /** Compares digests, so timing reveals nothing about a token. */
   private static Optional<String> nameOf(String token, Policy policy) {
     String digest = Sha256.hex(token);
     return policy.message().getTokensList().stream().filter(known -> known.getSha256().equalsIgnoreCase(digest))

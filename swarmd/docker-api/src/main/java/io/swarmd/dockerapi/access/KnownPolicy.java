@@ -72,7 +72,9 @@ public final class KnownPolicy implements AutoCloseable {
     return last;
   }
 
-  /** The rights of a user who came as no admin. The watch may lag behind the leader, and then gives no more than it knows. */
+  /**
+   * The rights of a user admitted as a non-admin. The watch may lag behind the leader, and then grants only the rights it knows.
+   */
   public Rights rightsOfLimited(User user) {
     return last.orElse(UNREAD).rightsOf(user);
   }
@@ -123,7 +125,7 @@ public final class KnownPolicy implements AutoCloseable {
 
   private void watch() {
     Iterator<WatchMessage> messages = managers.watch().watch(CHANGES);
-    // The first message says that the watch runs: no change after the answer below is missed.
+    // The first message confirms that the watch runs, so no change after the response below is missed.
     if (messages.hasNext()) {
       set(first());
       following = true;

@@ -7,7 +7,7 @@ import java.util.Optional;
 /** The range of API versions that an Engine accepts. */
 public record AcceptedVersions(ApiVersion oldest, ApiVersion newest) {
 
-  /** The first version whose Engines refuse old clients, and the oldest version they still accept. */
+  /** The first version whose Engines reject old clients, and the oldest version they still accept. */
   private static final ApiVersion STRICT = new ApiVersion(1, 52);
   private static final ApiVersion OLDEST_OF_STRICT = new ApiVersion(1, 44);
 

@@ -50,7 +50,7 @@ record ApiChange(int minor, String call, UnaryOperator<EngineCall> made) {
         return filters;
       }
     } catch (JsonProcessingException malformed) {
-      // Refused below, like all other values that are not JSON objects.
+      // Rejected below, like all other values that are not JSON objects.
     }
     throw Failure.invalid("invalid filters: they must be an object such as {\"label\":{\"a=b\":true}}");
   }

@@ -21,7 +21,7 @@ public final class DiskUsage {
         && translated.version().before(1, 52);
   }
 
-  /** Adds the totals to an answer, and the lists as well if the client wants details. */
+  /** Adds the totals to a response, and the lists as well if the client wants details. */
   public static JsonNode withSums(JsonNode lists, EngineCall asked) {
     ObjectNode json = lists.deepCopy();
     boolean isVerbose = asked.values("verbose").stream().anyMatch(Set.of("1", "true")::contains);

@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Translates between an old client and an Engine that rejects the client's version: requests so that the Engine does what the
- * client means, answers so that they contain the old fields (docs/reference/engine/calls-and-errors.md, 1.5). Requests use the
- * oldest version that the Engine accepts, as it is closest to the client's.
+ * Translates between an old client and an Engine that rejects the client's version: requests so that they keep their meaning,
+ * responses so that they contain the old fields (docs/reference/engine/calls-and-errors.md, 1.5). Requests use the oldest version
+ * that the Engine accepts, as it is closest to the client's.
  */
 public final class OlderClient {
 
@@ -90,7 +90,7 @@ public final class OlderClient {
     return call.with(body);
   }
 
-  /** Engines used to ignore these options, and now refuse them. */
+  /** Engines used to ignore these options, and now reject them. */
   private static void dropOptionsOfOtherTypes(ObjectNode mount) {
     String own = mount.path("Type").asText();
     List.of("bind", "volume", "tmpfs").stream().filter(type -> !type.equals(own))
@@ -121,7 +121,7 @@ public final class OlderClient {
     return call.with(body);
   }
 
-  /** Returns how to translate a successful answer for the client; empty when it stays the same. */
+  /** Returns the translation of a successful response; empty if none is needed. */
   public static Optional<UnaryOperator<JsonNode>> answer(EngineCall asked, EngineCall translated) {
     boolean tellsOfImages = asked.method().equals("GET") && asked.path().matches("/images/(.+/)?json|/system/df");
     if (!tellsOfImages || !asked.version().before(1, 44) || translated.version().before(1, 44)) {

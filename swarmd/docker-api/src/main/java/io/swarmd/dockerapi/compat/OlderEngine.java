@@ -15,12 +15,12 @@ import java.util.stream.StreamSupport;
 
 /**
  * Translates requests of newer clients for an older Engine, or rejects them if the Engine would do something else
- * (docs/reference/engine/calls-and-errors.md, 1.4). Not covered are requests that an old Engine rejects by itself, and new fields
- * in answers.
+ * (docs/reference/engine/calls-and-errors.md, 1.4). Does not cover requests that an old Engine rejects itself, or new response
+ * fields.
  */
 public final class OlderEngine {
 
-  /** No {@code POST} is translated for older Engines: they refuse the newer version. */
+  /** No {@code POST} is translated for older Engines: they reject the newer version. */
   private static final ApiVersion OLDEST = new ApiVersion(1, 41);
 
   private static final String CREATE = "POST /containers/create";

@@ -74,7 +74,7 @@ public final class FrontHandler extends Handler.Abstract {
     return true;
   }
 
-  /** Answers with an error instead of a route, and returns true. */
+  /** Responds with an error instead of running a route, and returns true. */
   public boolean refuse(Request request, Failure failure, Response response, Callback callback) {
     try {
       headers.forEach(response.getHeaders()::put);
@@ -95,7 +95,9 @@ public final class FrontHandler extends Handler.Abstract {
     return System.nanoTime() - deadline(request) >= 0;
   }
 
-  /** Reads the rest of the body. A client that is still sending would otherwise see a broken connection and not the answer. */
+  /**
+   * Reads the rest of the body. A client that is still sending would otherwise see a broken connection instead of the response.
+   */
   private void skipBody(Request request) {
     try {
       InputStream rest = Content.Source.asInputStream(request);
@@ -110,7 +112,7 @@ public final class FrontHandler extends Handler.Abstract {
         passed += read;
       }
     } catch (IOException gone) {
-      // The client already has its answer.
+      // The client already has its response.
     }
   }
 

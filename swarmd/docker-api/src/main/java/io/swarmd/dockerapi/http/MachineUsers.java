@@ -28,14 +28,14 @@ public final class MachineUsers {
 
   private final Map<String, Groups> known = new ConcurrentHashMap<>();
 
-  /** The user with the primary group, which is all that the socket reports. A user without a name has its number as one. */
+  /** Returns the user with only the primary group, which is all the socket reports. A user without a name is named by UID. */
   public static User of(UnixDomainPrincipal peer) {
     String name = peer.user().getName();
     return User.newBuilder().setWay(User.Way.SOCKET).setName(name).addGroups(GROUP + peer.group().getName())
         .setOwnsMachine(name.equals("root") || name.equals("0") || name.equals(System.getProperty("user.name"))).build();
   }
 
-  /** Adds the other groups of a user of this machine, and may block for that. Other users stay as they are. */
+  /** Adds the supplementary groups of a local user; may block. Other users are returned unchanged. */
   public User withAllGroups(User user) {
     if (user.getWay() != User.Way.SOCKET || user.getOwnsMachine()) {
       return user;
@@ -51,7 +51,7 @@ public final class MachineUsers {
         .build();
   }
 
-  /** Asks {@code id}, which also knows the groups of LDAP and the like. Their names may contain blanks. */
+  /** Runs {@code id}, which also resolves groups from LDAP and similar sources. Group names may contain spaces. */
   private static List<String> lookUp(String user) {
     try {
       Process id = new ProcessBuilder("id", "-Gnz", "--", user).redirectError(Redirect.DISCARD).start();
@@ -59,7 +59,7 @@ public final class MachineUsers {
           CompletableFuture.runAsync(id::destroyForcibly, CompletableFuture.delayedExecutor(LOOKUP_SECONDS, TimeUnit.SECONDS));
       try (var output = id.getInputStream()) {
         String names = new String(output.readAllBytes(), StandardCharsets.UTF_8);
-        // A name that was cut off could be that of another group.
+        // A truncated name could match another group.
         return Arrays.stream(names.substring(0, names.lastIndexOf('\0') + 1).split("\0")).filter(name -> !name.isEmpty())
             .map(GROUP::concat).toList();
       } finally {

@@ -19,9 +19,8 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 
 /**
- * The user of a request (docs/reference/teams/docker-api.md, 4.1). One of the first handlers finds out who it is and {@linkplain
- * #set sets} it. Routes and their streams then have it as {@link CallingUser#current()}, where {@code Managers.forUsers()} reads
- * it.
+ * The user of a request (docs/reference/teams/docker-api.md, 4.1). An early handler identifies the user and {@linkplain #set
+ * sets} it. Routes and their streams then see it as {@link CallingUser#current()}, where {@code Managers.forUsers()} reads it.
  */
 public final class RequestUser {
 
@@ -38,7 +37,7 @@ public final class RequestUser {
     return request.getAttribute(ATTRIBUTE) instanceof User user ? user : CallingUser.UNKNOWN;
   }
 
-  /** Work for a user that may block. */
+  /** A possibly blocking action on behalf of a user. */
   public interface Work<T> {
 
     T run() throws IOException;
@@ -56,9 +55,9 @@ public final class RequestUser {
   }
 
   /**
-   * Who is at the other end of the connection: the subject of the verified client certificate, or the user of this machine with
-   * the primary group alone ({@link MachineUsers#withAllGroups}). Empty for a TCP client without a certificate, and for one
-   * with that of a login, which only the leader can check.
+   * Returns the connection's peer: the subject of the verified client certificate, or the local user with only the primary group
+   * ({@link MachineUsers#withAllGroups}). Empty for a TCP client with no certificate or with a login certificate, which only the
+   * leader can verify.
    */
   public static Optional<User> ofConnection(Request request) {
     List<X509Certificate> chain = certificates(request);
@@ -75,13 +74,13 @@ public final class RequestUser {
     }
   }
 
-  /** Returns the verified chain of the client, its own certificate first; empty when it showed none. */
+  /** Returns the client's verified chain, leaf first; empty if it presented none. */
   public static List<X509Certificate> certificates(Request request) {
     EndPoint.SslSessionData tls = endPoint(request).getSslSessionData();
     return tls == null || tls.peerCertificates() == null ? List.of() : List.of(tls.peerCertificates());
   }
 
-  /** The common name is the user, and each unit a group. With several common names the most specific counts. */
+  /** The CN is the user, and each OU is a group. If there are several CNs, the most specific is used. */
   static User ofCertificate(List<X509Certificate> chain) {
     User.Builder user = User.newBuilder().setWay(User.Way.CERTIFICATE);
     try {
@@ -90,7 +89,7 @@ public final class RequestUser {
         if (name != null && name.get() instanceof String text) {
           user.setName(text);
         }
-        // Go writes all units into one part.
+        // Go puts all OUs into one RDN.
         Attribute units = part.toAttributes().get("OU");
         for (int index = 0; units != null && index < units.size(); index++) {
           if (units.get(index) instanceof String text) {

@@ -15,7 +15,7 @@ public final class BuiltImages {
   private static final int MOST = 1000;
   private static final String LABEL = ServiceOption.BUILT_IMAGE.label();
 
-  /** By digest; the oldest goes first. */
+  /** Keyed by digest; the oldest is evicted first. */
   private final Map<String, Boolean> digests = new LinkedHashMap<>() {
     private static final long serialVersionUID = 1;
 
@@ -33,10 +33,10 @@ public final class BuiltImages {
     return digests.containsKey(digest);
   }
 
-  /** @param before what the service was until now; empty for a new one */
+  /** @param before the previous spec; empty for a new service */
   public ServiceSpec marked(ServiceSpec spec, ServiceSpec before) {
     String image = spec.getTask().getContainer().getImage();
-    // Clients may replace all labels, and need not ask again for an image that stays.
+    // Clients may replace all labels, and need not resolve an unchanged image again.
     boolean isBuilt = has(ImageName.of(image).digest())
         || ServiceOption.BUILT_IMAGE.value(before.getAnnotations()).filter(image::equals).isPresent();
     if (!isBuilt && !spec.getAnnotations().containsLabels(LABEL)) {

@@ -41,7 +41,7 @@ public final class ImageDigests {
     this(node, managers, engine, built, SILENCE);
   }
 
-  /** @param silence how long to wait for the registry before nodes are asked */
+  /** @param silence how long to wait for the registry before querying nodes */
   ImageDigests(NodeLife node, Managers managers, LocalEngine engine, BuiltImages built, Duration silence) {
     this.node = node;
     this.managers = managers;
@@ -54,7 +54,7 @@ public final class ImageDigests {
     routes.get("/distribution/{name*}/json", this::find);
   }
 
-  /** For members of teams: only the registry is asked, and only with the client's own login. */
+  /** For team members: queries only the registry, and only with the client's credentials. */
   public static void ofRegistries(Routes routes, LocalEngine engine) {
     routes.post("/auth", call -> engine.logIn(call.body())
         .orElseThrow(() -> new Failure(503, "this manager has no Docker Engine to query the registry")));
@@ -79,10 +79,10 @@ public final class ImageDigests {
     if (early.filter(ImageDigests::isFound).isPresent()) {
       return early.get();
     }
-    // What nodes have from the registry may be outdated. It counts only if the registry lacks the name, or is out of reach.
+    // An image that nodes pulled may be outdated. It is used only if the registry lacks the name or is unreachable.
     boolean isGone = early.filter(reply -> status(reply) == 404).isPresent() || !registry.isDone()
         || registry.isCompletedExceptionally();
-    // Docker Hub denies a name that it lacks. Its images without an owner need no login, so such a name was built on a node.
+    // Docker Hub denies access to unknown names. Its official images need no login, so such an image was built on a node.
     boolean isInNoRegistry = !name.contains("/")
         && early.filter(reply -> RegistryRefusal.of(message(reply)) == RegistryRefusal.DENIED).isPresent();
     boolean isUnreachable = early.filter(reply -> message(reply).contains("dial tcp")).isPresent();
@@ -92,13 +92,13 @@ public final class ImageDigests {
         .orElseThrow(() -> Failure.notFound("this node cannot query a registry for " + name));
   }
 
-  /** With the swarm's login, which may have expired, and then with the client's. Empty if nobody has asked the registry. */
+  /** Tries the swarm's credentials, which may have expired, then the client's. Empty if the registry was not queried. */
   private Optional<Reply> askRegistry(Call call, String name) {
     Optional<String> ofSwarm = node.registryLogin(name);
     Optional<String> ofClient = call.header("X-Registry-Auth");
     Optional<Reply> first = engine.askRegistry(call.target(), ofSwarm.or(() -> ofClient));
     boolean isDenied = first.filter(reply -> RegistryRefusal.of(message(reply)) == RegistryRefusal.DENIED).isPresent();
-    // Podman has no such call.
+    // Podman lacks this endpoint.
     return (isDenied && ofSwarm.isPresent() && ofClient.isPresent() ? engine.askRegistry(call.target(), ofClient) : first)
         .filter(reply -> !(status(reply) == 404 && message(reply).matches("Path .* is not supported")));
   }
@@ -115,7 +115,7 @@ public final class ImageDigests {
     return status(reply) == 200;
   }
 
-  /** @throws Failure of the request to the Engine */
+  /** @throws Failure if the Engine request failed */
   private static Optional<Reply> later(CompletableFuture<Optional<Reply>> registry) {
     try {
       return registry.join();
@@ -124,7 +124,7 @@ public final class ImageDigests {
     }
   }
 
-  /** @param nodeId of the only node to ask; empty for all */
+  /** @param nodeId the only node to query; empty for all */
   private Optional<ImageDescription> onNodes(String name, String nodeId) {
     try {
       return node.standing().managers().isEmpty() ? Optional.empty() : managers.images()

@@ -25,7 +25,7 @@ public record CopiedNetworks(LocalEngine engine) {
   private static final String COPIES = "/networks?filters="
       + URLEncoder.encode("{\"driver\":[\"" + EngineCopy.DRIVER + "\"]}", StandardCharsets.UTF_8);
 
-  /** Empty when the Engine does not answer. */
+  /** Empty if the Engine does not respond. */
   private Optional<List<JsonNode>> copies() {
     return engine.show(COPIES).map(networks -> {
       List<JsonNode> copies = new ArrayList<>();
@@ -48,7 +48,7 @@ public record CopiedNetworks(LocalEngine engine) {
     return network.path("Labels").path(EngineCopy.LABEL).asText();
   }
 
-  /** Returns the cluster's ids by the ids of the copies; empty when the Engine does not answer. */
+  /** Maps the ids of copies to cluster network ids; empty if the Engine does not respond. */
   Optional<Map<String, String>> clusterIds() {
     return copies().map(copies -> {
       Map<String, String> ids = new LinkedHashMap<>();

@@ -54,7 +54,7 @@ final class EndpointFields {
   private static final String IPAM = "IPAMConfig";
   private static final String INVALID = "invalid endpoint settings: ";
 
-  /** What the managers are asked for. */
+  /** The attachment to request from the managers. */
   record Attachment(List<String> names, List<String> addresses) {}
 
   private EndpointFields() {}
@@ -141,7 +141,7 @@ final class EndpointFields {
     }
   }
 
-  /** Whether the Engine's settings have driver options of ours. A container that never ran has no network id to tell by. */
+  /** Whether the Engine's settings contain swarmd's driver options. A container that never ran has no network id to check. */
   static boolean isTranslated(JsonNode endpoint) {
     return endpoint.path(OPTIONS).properties().stream().anyMatch(EndpointFields::isOwnOption);
   }

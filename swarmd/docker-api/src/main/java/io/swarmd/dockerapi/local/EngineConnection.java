@@ -13,7 +13,7 @@ interface EngineConnection extends AutoCloseable {
   /** Sends all remaining bytes of the buffer. */
   void write(ByteBuffer bytes) throws IOException;
 
-  /** Ends the request's body; the Engine may continue to answer. */
+  /** Ends the request body; the response may continue. */
   void endOutput();
 
   /** Reads some bytes of the response, blocking until there are any; -1 at its end. */

@@ -48,7 +48,7 @@ final class NetworkedContainers {
     this(engine, cluster, new PodmanNetworks(engine, (network, names, addresses, request) -> false));
   }
 
-  /** @param entered takes the place of copies beside Podman */
+  /** @param entered used instead of network copies with Podman */
   NetworkedContainers(LocalEngine engine, Function<String, Optional<String>> cluster, PodmanNetworks entered) {
     this.engine = engine;
     this.cluster = cluster;
@@ -90,7 +90,7 @@ final class NetworkedContainers {
       try {
         var _ = cluster.apply(copy.path("Name").asText());
       } catch (Failure unconfirmed) {
-        // The container can still be created. Its start asks the managers again, and reports the error.
+        // The container can still be created. Starting it queries the managers again and reports the error.
       }
     }
   }
@@ -160,7 +160,7 @@ final class NetworkedContainers {
     }
     translate(request.withObject("/EndpointConfig"), name, network);
     if (existing.isObject()) {
-      // In a network of its own, the Engine would keep the old settings without an error.
+      // For a local network, the Engine would silently keep the old settings.
       post(network, "disconnect", requestFor(container));
     }
   }
@@ -177,10 +177,10 @@ final class NetworkedContainers {
   }
 
   /**
-   * Returns what to do after the Engine has renamed a container. The name is among the driver options of its endpoints, which
-   * change only when it is connected again.
+   * Returns the action to run after the Engine has renamed a container. The name is in the driver options of its endpoints, which
+   * change only on reconnect.
    *
-   * @throws Failure if a running container could not be connected again, because the managers do not answer
+   * @throws Failure if a running container could not be reconnected because the managers are unreachable
    */
   Runnable prepareRename(String reference, String newName) {
     JsonNode container = inspect(reference);
@@ -230,7 +230,7 @@ final class NetworkedContainers {
         ObjectNode places = request.withObject("/NetworkingConfig/EndpointsConfig");
         ObjectNode place = places.remove(reference) instanceof ObjectNode given ? given : places.objectNode();
         if (reference.equals(mode) && !request.path("MacAddress").asText("").isEmpty()) {
-          place.set("MacAddress", request.remove("MacAddress")); // its place before API 1.44
+          place.set("MacAddress", request.remove("MacAddress")); // its location before API 1.44
         }
         translate(place, name, copy.get());
         places.set(copy.get(), place);

@@ -39,8 +39,8 @@ final class PodmanNetworks {
   }
 
   /**
-   * @param references the networks that the request names
-   * @throws Failure when it asks for what such a namespace cannot have
+   * @param references the networks in the request
+   * @throws Failure if the request needs a feature that such a namespace lacks
    */
   NetworkedContainers.Prepared create(String target, byte[] body, ObjectNode request, List<String> references)
       throws JsonProcessingException {
@@ -59,7 +59,7 @@ final class PodmanNetworks {
     EndpointFields.Attachment wanted = EndpointFields.translate(endpoint, NetworkedContainers.nameIn(target), List.of());
     return entry.enter(network, wanted.names(), wanted.addresses(), request)
         ? new NetworkedContainers.Prepared(target, JSON.writeValueAsBytes(request))
-        : new NetworkedContainers.Prepared(target, body); // Podman says that there is no such network
+        : new NetworkedContainers.Prepared(target, body); // Podman reports the unknown network
   }
 
   /** @throws Failure for a network that is not Podman's own */

@@ -49,11 +49,11 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
   /** Converts the client's request to the Engine's. */
   interface Preparation {
 
-    /** @throws Failure when the request is refused */
+    /** @throws Failure if the request is rejected */
     EngineRequest prepare() throws IOException;
   }
 
-  /** Always answers the client, and closes the connection to the Engine. */
+  /** Always responds to the client and closes the Engine connection. */
   void carry(Request request, Preparation preparation, Response response, Callback callback) throws IOException {
     GoneClient client = new GoneClient(request, Limits.USUAL.stalled());
     client.stay();

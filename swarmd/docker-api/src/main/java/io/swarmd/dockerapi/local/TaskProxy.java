@@ -50,7 +50,7 @@ public final class TaskProxy extends Handler.Abstract {
   private final LocalEngine engine;
   private final Managers managers;
 
-  /** @param engine is asked first about every container; with a hidden one, commands get no privileges */
+  /** @param engine checked first for every container; if it is hidden, execs cannot be privileged */
   public TaskProxy(LocalEngine engine, Managers managers) {
     this.engine = engine;
     this.managers = managers;
@@ -127,7 +127,7 @@ public final class TaskProxy extends Handler.Abstract {
 
     private static final Pattern CONTAINER = Pattern.compile("/containers/([^/]+)(/.*)?");
     private static final Pattern COMMAND = Pattern.compile("/exec/([0-9a-f]+)\\.([0-9a-z]+)(/.*)");
-    /** Path segments after {@code /containers} that are no container. */
+    /** Path segments after {@code /containers} that are not container names. */
     private static final Set<String> COLLECTIVE = Set.of("json", "create", "prune");
     /** Names of requests in the managers' log; read-only requests are not logged. */
     private static final Map<String, String> PURPOSES = Map.of("GET /archive", "docker cp", "PUT /archive", "docker cp",
@@ -149,7 +149,7 @@ public final class TaskProxy extends Handler.Abstract {
               new TaskRequest(name, container.group(2) == null ? "" : container.group(2), "")) : Optional.empty();
     }
 
-    /** Empty for malformed encoding, which is refused elsewhere. */
+    /** Empty for malformed encoding, which is rejected elsewhere. */
     private static Optional<String> decoded(String part) {
       try {
         return Optional.of(URLDecoder.decode(part.replace("+", "%2B"), StandardCharsets.UTF_8));
@@ -190,7 +190,7 @@ public final class TaskProxy extends Handler.Abstract {
       return new Body(new ByteArrayInputStream(sent), sent.length, "docker exec " + program(sent));
     }
 
-    /** Writes the body anew from known fields, so that the Engine cannot read anything else in it than this check does. */
+    /** Rebuilds the body from known fields, so that the Engine cannot interpret it differently from this check. */
     private static byte[] withoutPrivileges(byte[] body) throws IOException {
       JsonNode asked;
       try {
@@ -230,7 +230,7 @@ public final class TaskProxy extends Handler.Abstract {
     }
   }
 
-  /** A member asks for a privileged command. The access check answers that, as it also reports it to the audit log. */
+  /** A team member requested a privileged exec. The access check sends the response, as it also writes the audit log entry. */
   private static final class Privileged extends IOException {
 
     private static final long serialVersionUID = 1;

@@ -17,7 +17,7 @@ final class ViewerFields {
 
   private static final JsonMapper JSON = new JsonMapper();
 
-  /** Of both the list and the inspection. */
+  /** Fields of both list and inspect responses. */
   private static final List<String> CONTAINER = names("""
       Id Name Names Image ImageID Created Ports Labels State Status Health HostConfig Config NetworkSettings Mounts RestartCount
       Driver Platform SizeRw SizeRootFs""");
@@ -110,8 +110,8 @@ final class ViewerFields {
   }
 
   /**
-   * Takes a line of events or of stats. An event of an exec has the command in its action, as in {@code exec_start: sh -c ...}.
-   * Empty for what is no JSON.
+   * Filters a line of events or stats. An exec event contains the command in its action, as in {@code exec_start: sh -c ...}.
+   * Empty for invalid JSON.
    */
   static Optional<String> line(String line) {
     try {

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The routes for this node's containers and images on the viewer socket (docs/reference/teams/docker-api.md, 4.5). Nothing is
- * relayed unread.
+ * The routes for this node's containers and images on the viewer socket (docs/reference/teams/docker-api.md, 4.5). All responses
+ * are filtered.
  */
 public final class ViewerRoutes {
 
@@ -57,7 +57,7 @@ public final class ViewerRoutes {
         ? Reply.ok(ShownContainers.shown(found, networks::of)) : reply;
   }
 
-  /** The Engine is asked by the container's id, so that no text of the client is in the path of a stream. */
+  /** Uses the container's id, so that the stream's path contains no client input. */
   private Reply stats(Call call) {
     EngineCall asked = EngineCall.of("GET", call.target());
     Reply found = ask(asked.path().replaceFirst("stats$", "json"), "No such container: " + call.variable("name"));
@@ -66,7 +66,7 @@ public final class ViewerRoutes {
     }
     String target = new EngineCall("GET", asked.version(), "/containers/" + container.path("Id").asText() + "/stats",
         asked.query(), asked.body()).address();
-    // docker waits only 2 s for stats once it has the headers, and an Engine needs as long for a single answer.
+    // docker waits only 2 s for stats after the headers, and an Engine needs that long for one sample.
     if (call.query().containsKey("stream") && !call.on("stream")) {
       return ask(target, "No such container: " + call.variable("name"));
     }

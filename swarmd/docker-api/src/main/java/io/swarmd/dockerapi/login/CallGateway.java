@@ -42,13 +42,13 @@ import org.eclipse.jetty.util.Callback;
 
 /**
  * Proxies gRPC calls to the control socket on behalf of the request's user (docs/reference/teams/logins.md, 5.4). Each call is a
- * request of its own, so it is authenticated like any other. Only its messages are passed on. The managers check the rights.
+ * separate request, authenticated like any other. Only its messages are forwarded. The managers check permissions.
  */
 public final class CallGateway {
 
   private static final Pattern METHOD = Pattern.compile(CallFrame.PATH + "([\\w.]{1,100}/\\w{1,100})");
   private static final int MOST_BYTES = 4 << 20;
-  /** Nobody notices when the client of a unary call disconnects. Some calls copy images. */
+  /** A client disconnect is not detected during a unary call. Some calls copy images. */
   private static final long UNARY_MINUTES = 10;
 
   private static final MethodDescriptor.Marshaller<byte[]> BYTES = new MethodDescriptor.Marshaller<>() {
@@ -69,7 +69,7 @@ public final class CallGateway {
 
   private final Managers own;
 
-  /** @param own name no user */
+  /** @param own managers whose calls carry no user */
   public CallGateway(Managers own) {
     this.own = own;
   }
@@ -112,7 +112,7 @@ public final class CallGateway {
     return own.as(user).channel().get();
   }
 
-  /** The answer is one frame: the message, or the status of a failure. */
+  /** The response is one frame: the message or an error status. */
   private static ByteBuffer unary(Request request, Channel manager, MethodDescriptor<byte[], byte[]> method) throws IOException {
     try {
       InputStream body = Content.Source.asInputStream(request);
@@ -159,7 +159,7 @@ public final class CallGateway {
       Thread.ofVirtual().name("call-from-manager").start(this::fromManager);
     }
 
-    /** Reads on after the last message, to notice when the client disconnects. */
+    /** Keeps reading after the last message to detect a client disconnect. */
     private void toManager() {
       try (InputStream client = new FromClient()) {
         CallFrame frame = CallFrame.read(client, MOST_BYTES);
@@ -206,7 +206,7 @@ public final class CallGateway {
       }
     }
 
-    /** A watch may be silent for days. */
+    /** A watch may be idle for days. */
     @Override
     public boolean onIdleExpired(TimeoutException timeout) {
       return false;

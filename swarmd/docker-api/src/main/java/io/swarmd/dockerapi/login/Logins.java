@@ -51,7 +51,7 @@ public final class Logins extends Handler.Abstract {
   private final AuditReporter audit;
   private final FrontHandler routes;
 
-  /** @param own name no user */
+  /** @param own managers whose calls carry no user */
   public Logins(Managers own, AuditReporter audit) {
     this.own = own;
     this.audit = audit;
@@ -74,7 +74,7 @@ public final class Logins extends Handler.Abstract {
     return LoginGrpc.newBlockingStub(own.channel().get()).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
-  /** For calls in which the leader may ask the provider. */
+  /** For calls in which the leader may query the provider. */
   private LoginGrpc.LoginBlockingStub patientManager() {
     return manager().withDeadlineAfter(OutboundClient.LEADER_TIMEOUT);
   }
@@ -104,7 +104,7 @@ public final class Logins extends Handler.Abstract {
     }
   }
 
-  /** Names a user whose token is good, and who has no role. */
+  /** Identifies a user with a valid token but no role. */
   private User userOfToken(Call call) {
     try {
       return manager().checkIdToken(CheckIdTokenRequest.newBuilder().setIdToken(call.body().path("idToken").asText())
@@ -124,10 +124,10 @@ public final class Logins extends Handler.Abstract {
   }
 
   /**
-   * Returns the user of a login's certificate; empty when the client shows another kind, or none. The handshake has only proved
-   * that the client has the key. The leader checks the rest, for each request.
+   * Returns the user of a login certificate; empty if the client presents another kind or none. The handshake only proves that
+   * the client has the key. The leader verifies the rest for each request.
    *
-   * @throws Failure when the certificate does not count
+   * @throws Failure if the certificate is rejected
    */
   public Optional<User> userOf(Request request) {
     Optional<X509Certificate> shown = RequestUser.certificates(request).stream().findFirst().filter(LoginCertificate::isClaimed);

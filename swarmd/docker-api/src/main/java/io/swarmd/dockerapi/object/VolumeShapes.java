@@ -86,12 +86,12 @@ public final class VolumeShapes {
     return (VolumeSpec) SPEC.onto(REQUEST.fromJson(request), Member.find(request, CLUSTER_SPEC).orElseThrow(), place);
   }
 
-  /** Returns the stored spec with the changes in a request. Clients may leave out what stays. */
+  /** Applies a request's changes to the stored spec. Clients may omit unchanged fields. */
   public static VolumeSpec changed(VolumeSpec stored, JsonNode request) {
     ObjectNode spec = SPEC.toJson(stored);
     Member.find(request, "Spec").ifPresent(sent -> sent.properties().stream().filter(member -> !member.getValue().isNull())
         .forEach(member -> spec.set(member.getKey(), member.getValue())));
-    // Clients may send back what a list showed.
+    // Clients may send back the value from a list.
     spec.put(AVAILABILITY, spec.path(AVAILABILITY).asText().replaceFirst(" \\(.*", ""));
     return (VolumeSpec) SPEC.onto(stored, spec, FieldLocation.of("Spec"));
   }
@@ -105,13 +105,13 @@ public final class VolumeShapes {
     return json;
   }
 
-  /** Returns why the volume is not as its user asked, if so. */
+  /** Returns why the volume is not in its desired state, if so. */
   private static Optional<String> why(Volume volume) {
     ShownVolume shown = ShownVolume.of(volume, UnaryOperator.identity());
     return Optional.of(volume.getPendingDelete() ? shown.toString() : shown.reason()).filter(text -> !text.isEmpty());
   }
 
-  /** Adds to its availability why the volume waits, as {@code docker volume ls --cluster} has no other column for it. */
+  /** Appends the pending reason to the availability, as {@code docker volume ls --cluster} has no other column for it. */
   public static ObjectNode inList(Volume volume) {
     ObjectNode json = toJson(volume);
     why(volume).map(text -> text.length() > REASON_MOST ? text.substring(0, REASON_MOST) + "..." : text).ifPresent(text -> {

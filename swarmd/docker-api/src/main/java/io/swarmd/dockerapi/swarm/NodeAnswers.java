@@ -14,15 +14,15 @@ import io.swarmd.dockerapi.swarm.NodeLife.Standing;
 import java.util.Optional;
 
 /**
- * Defines for each state of a node which swarm commands it executes, and the error for the others. {@code goes()} means that the
- * command is executed; the managers may still refuse it, and without a leader they name the managers that are missing.
+ * Defines which swarm commands each node state allows, and the error for the others. The managers may still reject an allowed
+ * command; without a leader they list the missing managers.
  */
 enum NodeAnswers {
   //             managers are asked   init, join      forced init     leave                unlock
   OUTSIDE(       no(NOT_IN_SWARM),    goes(),         goes(),         no(NO_MEMBER),       no(NOT_IN_SWARM)),
   /** Includes a node that is joining and does not know its role yet. */
   WORKER(        no(IS_WORKER),       no(IN_SWARM),   no(IS_WORKER),  goes(),              no(IS_WORKER)),
-  /** A manager that is starting, or was just promoted, and cannot be asked yet. */
+  /** A manager that is starting, or was just promoted, and cannot serve requests yet. */
   COMING_MANAGER(no(IS_PREPARED),     no(IN_SWARM),   goes(),         no(LEAVES_MANAGERS), no(IS_PREPARED)),
   /** With or without a leader. The daemon decides whether it may leave, by counting the other managers. */
   MANAGER(       goes(),              no(IN_SWARM),   goes(),         goes(),              no(NOT_LOCKED)),
@@ -76,7 +76,7 @@ enum NodeAnswers {
     return enter;
   }
 
-  /** For {@code docker swarm leave}. Force overrides all refusals, except that the node is in no swarm. */
+  /** For {@code docker swarm leave}. Force overrides all rejections unless the node is not in a swarm. */
   Optional<SwarmRefusal> toLeave(boolean force) {
     return leave.filter(refusal -> !force || refusal == NO_MEMBER);
   }

@@ -17,7 +17,7 @@ public final class NodeGate implements NodeLife {
   }
 
   /**
-   * Refuses commands that the node's state does not allow. A node that failed, for example with a full disk, always reports its
+   * Rejects commands that the node's state does not allow. A node that failed, for example with a full disk, always reports its
    * error: the usual advice, to leave and start again, would lose its data.
    */
   static void require(Standing standing, Function<NodeAnswers, Optional<SwarmRefusal>> asked) {

@@ -22,7 +22,7 @@ public enum SwarmRefusal {
   NOT_LOCKED(409, "swarm is not locked"),
   WRONG_KEY(401, "swarm could not be unlocked: invalid key provided");
 
-  /** Common beginnings of the texts. */
+  /** Common message prefixes. */
   private static final class Texts {
     static final String NO_MANAGER = "This node is not a swarm manager. ";
   }

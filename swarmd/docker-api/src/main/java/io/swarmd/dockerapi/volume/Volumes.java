@@ -53,7 +53,7 @@ public final class Volumes {
         .on("PUT", "/volumes/{name*}", this::update).delete("/volumes/{name*}", this::remove);
   }
 
-  /** Whether the client knows cluster volumes, and this node has managers to ask. */
+  /** Whether the client supports cluster volumes and this node can query managers. */
   private boolean hasCluster(Call call) {
     try {
       return !call.version().before(1, 42) && managers.channel().get() != null;
@@ -113,7 +113,7 @@ public final class Volumes {
     return Failure.notFound("volume " + call.variable("name") + " not found" + engine.trouble().map("; "::concat).orElse(""));
   }
 
-  /** Finds a volume of the cluster by name or whole id. The start of an id could be the name of something else. */
+  /** Finds a cluster volume by name or full id. An id prefix could be the name of something else. */
   private Optional<Volume> find(Call call) {
     return hasCluster(call) ? find(call.variable("name")) : Optional.empty();
   }
@@ -149,7 +149,7 @@ public final class Volumes {
         managers.control().createVolume(CreateVolumeRequest.newBuilder().setSpec(spec).build()).getVolume()));
   }
 
-  /** Without a type docker asks the Engine, which knows drivers of the cluster as plugins of another kind. */
+  /** Without a type, docker requests an Engine volume, and the Engine sees cluster drivers as plugins of another kind. */
   private static Reply withAdvice(Reply reply) {
     return reply instanceof Reply.Json(int status, JsonNode body) && status >= 400
         && body.path("message").asText().contains("\"volumedriver\"")

@@ -56,16 +56,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The manager m1 with an Engine, a registry that the Engine asks, and images on other nodes. */
+/** The manager m1 with an Engine, a registry that the Engine queries, and images on other nodes. */
 @Timeout(TEST_SECONDS)
 class ImageDigestsTest {
 
   private static final String MANIFEST = "{\"schemaVersion\":2}";
 
-  /** The images of the Engine by name, with whether a registry gave them. */
+  /** The Engine's images by name; true if pulled from a registry. */
   private final Map<String, Boolean> local = new ConcurrentHashMap<>();
   private final Map<String, String> registry = new ConcurrentHashMap<>();
-  /** By node and name; the node is empty for what some node has. */
+  /** Keyed by node and name; an empty node means any node. */
   private final Map<String, ImageDescription> onNodes = new ConcurrentHashMap<>();
   private final List<String> asked = new CopyOnWriteArrayList<>();
   private final Queue<Failure> failures = new ConcurrentLinkedQueue<>();
@@ -157,7 +157,7 @@ class ImageDigestsTest {
     serve(PATIENCE);
   }
 
-  /** @param patience how long a registry may take to answer */
+  /** @param patience how long to wait for the registry */
   private void serve(Duration patience) throws IOException {
     Routes routes = new Routes();
     new ImageDigests(new Manager(channel), new Managers(() -> channel), LocalEngine.at("unix://" + directory.resolve("engine")),
@@ -277,7 +277,7 @@ class ImageDigestsTest {
     return spec.build();
   }
 
-  /** Until it has another image. */
+  /** Until its image changes. */
   @Test
   void aServiceWithAnImageThatOnlyNodesHaveIsMarked() throws IOException {
     onNode("/myapp:1", "sha256:built", false);

@@ -57,7 +57,7 @@ final class FakeEngine implements AutoCloseable {
     return LocalEngine.at(address());
   }
 
-  /** Answers as Podman does, which tells its own version too. */
+  /** Responds like Podman, which also reports its own version. */
   FakeEngine asPodman() {
     podman = "\r\nLibpod-Api-Version: 4.3.1";
     return this;

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients with a version that the Engine refuses, as Engine 29 does below 1.44. */
+/** Clients with a version that the Engine rejects, as Engine 29 does below 1.44. */
 @Timeout(TEST_SECONDS)
 class OlderClientsTest {
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** In the Engine's answers, "shown" stands where viewers may look, and "secret" where they may not. */
+/** In the Engine's responses, "shown" marks values that viewers may see, and "secret" the others. */
 @Timeout(TEST_SECONDS)
 @Tag("teams-35")
 class ViewedEngineTest {

@@ -43,15 +43,15 @@ public final class FakeProvider implements AutoCloseable {
   /** How real providers differ, by their documentation. */
   public enum Dialect {
     STANDARD,
-    /** Demands a secret, has no groups, and its own name for the address that users open. */
+    /** Requires a client secret, has no groups, and uses its own name for the verification URI. */
     GOOGLE,
     /** Has its own claim for verified addresses, and app roles. */
     ENTRA,
     /** Has the flag for verified addresses and the groups in UserInfo only. */
     OKTA,
-    /** Does not name its endpoint for the device flow, and has the groups in UserInfo only. */
+    /** Does not advertise its device flow endpoint, and has groups in UserInfo only. */
     GITLAB,
-    /** Says of every address that it is not verified. */
+    /** Reports every email address as unverified. */
     AUTHENTIK
   }
 
@@ -94,7 +94,7 @@ public final class FakeProvider implements AutoCloseable {
     dialect = next;
   }
 
-  /** For UserInfo, about the present user. */
+  /** A UserInfo token for the current user. */
   public synchronized String accessToken() {
     return "of-" + user.get("sub");
   }
@@ -114,7 +114,7 @@ public final class FakeProvider implements AutoCloseable {
     errors.addAll(List.of(next));
   }
 
-  /** Answers requests for a path with this text from now on. */
+  /** Sets a fixed response for a path. */
   public synchronized void answer(String path, String body) {
     replaced.put(path, body);
   }

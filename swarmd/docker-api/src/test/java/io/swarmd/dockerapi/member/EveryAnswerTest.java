@@ -88,7 +88,7 @@ class EveryAnswerTest {
         .filteredOn(member -> !returned.contains(member.toString())).isEmpty();
   }
 
-  /** Whether all nested members are refused. */
+  /** Whether all nested members are rejected. */
   private static boolean isRefused(ApiMember member, Map<String, ApiMember> members) {
     List<ApiMember> below = members.values().stream().filter(other -> other.toString().startsWith(member + ".")).toList();
     return !below.isEmpty() && below.stream().allMatch(other -> other.kind().startsWith("!"));

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Each member that a client sends is stored and returned, or refused by name. It also survives when clients of any version read
+ * Each member that a client sends is stored and returned, or rejected by name. It also survives when clients of any version read
  * the object and write it back, including those without the member.
  */
 @Timeout(TEST_SECONDS)

@@ -86,7 +86,7 @@ final class PopulatedCluster implements AutoCloseable {
   /** Returns the requested or updated object, and sets some fields in all other responses. */
   private Message answer(String method, Message request, Message empty) {
     FieldDescriptor spec = request.getDescriptorForType().findFieldByName("spec");
-    // The number of calls differs from run to run, so an answer must not depend on earlier ones.
+    // The number of calls varies between runs, so a response must not depend on earlier ones.
     Message.Builder response = StoredSpecs.any(empty, new Random(seed + method.hashCode()), true).toBuilder();
     for (FieldDescriptor field : response.getDescriptorForType().getFields()) {
       if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && objects.containsKey(field.getMessageType())) {

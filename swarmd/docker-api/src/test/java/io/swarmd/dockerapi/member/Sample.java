@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A value for a member, and whether it is refused. */
+/** A value for a member, and whether it is rejected. */
 record Sample(JsonNode value, boolean isRefused) {
 
   private static final JsonMapper MAPPER = new JsonMapper();

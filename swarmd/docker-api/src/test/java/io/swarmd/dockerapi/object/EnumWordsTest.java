@@ -15,7 +15,7 @@ import io.swarmd.dockerapi.shape.Shape;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Words in requests, and missing ones, mean the same as in Docker Engine. */
+/** Enum values in requests, and their defaults, mean the same as in Docker Engine. */
 class EnumWordsTest {
 
   private static JsonNode json(String text) throws Exception {

@@ -20,7 +20,7 @@ class InitSpecTest {
     return TextFormat.parse(text, ClusterSpec.class);
   }
 
-  /** An explicit zero counts where Docker's clients send missing values differently. */
+  /** An explicit zero applies where Docker's clients encode missing values differently. */
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '~', value = {
       "{'Orchestration':{},'Raft':{'ElectionTick':0,'HeartbeatTick':0}} | 5 | 2 | 10",

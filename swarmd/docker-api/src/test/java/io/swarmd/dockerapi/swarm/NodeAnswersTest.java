@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compares all swarm commands and routes, in every state of the node, with the answers of Docker Engine. */
+/** Compares all swarm commands and routes, in every node state, with the responses of Docker Engine. */
 @Timeout(TEST_SECONDS)
 class NodeAnswersTest {
 

@@ -38,7 +38,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
 
-/** The routes of volumes, with fake managers and a fake Engine that have a few. */
+/** The volume routes, with fake managers and a fake Engine that each have a few volumes. */
 final class FakeNode implements AutoCloseable {
 
   private static final JsonMapper MAPPER = new JsonMapper();
@@ -46,7 +46,7 @@ final class FakeNode implements AutoCloseable {
   final List<Volume> cluster = new CopyOnWriteArrayList<>();
   /** The names of the Engine's own volumes. */
   final Set<String> engine = new CopyOnWriteArraySet<>();
-  /** What the managers were asked to change. */
+  /** The write requests that the managers received. */
   final List<Object> changes = new CopyOnWriteArrayList<>();
   volatile boolean isManager = true;
   volatile boolean hasLeader = true;

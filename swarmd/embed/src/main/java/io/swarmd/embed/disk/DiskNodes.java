@@ -146,7 +146,7 @@ public final class DiskNodes implements NodeStarter {
       return path.resolve(node.name());
     }
 
-    /** The node's port: a manager keeps its port, because the others look for it there. */
+    /** The node's port. A manager's port is stable, because the other nodes connect to it. */
     int port(NodePlan node) {
       Path file = path.resolve(node.name() + ".port");
       try {

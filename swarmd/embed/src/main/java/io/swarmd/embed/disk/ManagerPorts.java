@@ -15,7 +15,7 @@ final class ManagerPorts {
   private static final int FIRST = 10_000;
   private static final int COUNT = 10_000;
 
-  /** Begins anywhere, so that programs that start together choose different ports. */
+  /** Starts at a random offset, so that programs that start together choose different ports. */
   private static int next = ThreadLocalRandom.current().nextInt(COUNT);
 
   private ManagerPorts() {}

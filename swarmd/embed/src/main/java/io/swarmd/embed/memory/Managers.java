@@ -87,7 +87,7 @@ final class Managers implements AutoCloseable {
     led.complete(null);
   }
 
-  /** Completes once one of them has led: nodes that call earlier would be put off for a while. */
+  /** Completes after the first election: nodes that call earlier would have to back off. */
   CompletableFuture<Void> led() {
     return led;
   }
@@ -237,7 +237,7 @@ final class Managers implements AutoCloseable {
       listeners.add(listener);
     }
 
-    /** A member has started or stopped to lead. */
+    /** A member has gained or lost leadership. */
     void changed() {
       if (leader().isPresent()) {
         leaderlessSince = Optional.empty();

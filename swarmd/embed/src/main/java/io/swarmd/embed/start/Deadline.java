@@ -19,8 +19,8 @@ public final class Deadline {
   /**
    * Waits for the result.
    *
-   * @param what completes the sentence "waited in vain for ..."
-   * @throws IllegalStateException in one line, when it failed, was interrupted or took too long
+   * @param what completes the phrase "waiting for ..."
+   * @throws IllegalStateException with a one-line message on failure, interrupt or timeout
    */
   public static <T> T await(CompletableFuture<T> work, String what) {
     try {
@@ -39,8 +39,8 @@ public final class Deadline {
   /**
    * Polls until the condition holds.
    *
-   * @param what completes the sentence "waited in vain for ..."
-   * @throws IllegalStateException when that takes too long, or is interrupted
+   * @param what completes the phrase "waiting for ..."
+   * @throws IllegalStateException on timeout or interrupt
    */
   public static void until(BooleanSupplier condition, String what) {
     long began = System.nanoTime();

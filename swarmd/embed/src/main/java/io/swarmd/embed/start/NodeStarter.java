@@ -6,10 +6,10 @@ import io.swarmd.agent.exec.TaskExecutor;
 public interface NodeStarter extends AutoCloseable {
 
   /**
-   * Starts a node, for the first time or again; returns when the managers have admitted it.
+   * Starts or restarts a node; returns when the managers have admitted it.
    *
    * @param executor runs its tasks; closed with the node
-   * @throws RuntimeException in one line, when it cannot be started
+   * @throws RuntimeException with a one-line message if it cannot be started
    */
   StartedNode start(NodePlan plan, TaskExecutor executor);
 

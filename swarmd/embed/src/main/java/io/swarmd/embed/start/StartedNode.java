@@ -12,10 +12,10 @@ public interface StartedNode extends AutoCloseable {
   /** A channel to the manager on this node; empty on a worker, and while that manager is not a member yet. */
   Optional<Channel> manager();
 
-  /** Ends its tasks, informs the managers, and ends the node. */
+  /** Stops its tasks, notifies the managers, and stops the node. */
   void stop();
 
-  /** Ends the node and its tasks without informing anybody. */
+  /** Stops the node and its tasks without notice. */
   @Override
   void close();
 }

@@ -59,7 +59,7 @@ public final class AcmeAuthorities implements HostAuthorities {
 
   private static final String PERSISTENT = "dns-persist-01";
   private static final String PUBLIC_KEY = "PUBLIC KEY";
-  /** For the name servers of most providers to have a new record. */
+  /** Long enough for a new record to propagate at most DNS providers. */
   private static final Duration DNS_DELAY = Duration.ofMinutes(1);
 
   private Optional<LoggedIn> last = Optional.empty();
@@ -126,7 +126,7 @@ public final class AcmeAuthorities implements HostAuthorities {
     });
   }
 
-  /** An order that replaces a certificate is free of rate limits. A CA takes only one such order for each. */
+  /** A replacement order is exempt from rate limits. A CA accepts only one per certificate. */
   private static org.shredzone.acme4j.Order create(Login login, HostCertificate stored) throws AcmeException {
     OrderBuilder plain = login.newOrder().domain(stored.getHost());
     if (!stored.getIssued().getAcmeUrl().equals(stored.getAcmeUrl()) || !hasRenewalInfo(login)) {
@@ -207,7 +207,7 @@ public final class AcmeAuthorities implements HostAuthorities {
     }
   }
 
-  /** Begins with what to do. */
+  /** The message starts with the fix. */
   private static String refusal(Login login, HostCertificate stored, org.shredzone.acme4j.Order order) {
     String domain = HostNames.domain(stored.getHost());
     Optional<Challenge> failed = order.getAuthorizations().stream().flatMap(proof -> proof.getChallenges().stream())
@@ -262,7 +262,7 @@ public final class AcmeAuthorities implements HostAuthorities {
     return last.orElseThrow().login();
   }
 
-  /** The key of an external account may be good only once. */
+  /** An external account key may be single-use. */
   private static Login register(Session session, DoorSettings settings, KeyPair key) throws AcmeException {
     try {
       return new AccountBuilder().useKeyPair(key).onlyExisting().createLogin(session);
@@ -318,7 +318,7 @@ public final class AcmeAuthorities implements HostAuthorities {
       return new Failure("the certificate of " + host + " is not trusted: set \"swarmctl cluster update default --acme-ca FILE\"",
           false, Optional.empty());
     }
-    // An order that the CA no longer knows is not always answered with a problem document.
+    // The CA does not always return a problem document for an unknown order.
     return new Failure("the CA at " + host + " cannot be queried: " + OutboundClient.rootCause(causes.getFirst()),
         String.valueOf(causes.getLast().getMessage()).startsWith("HTTP 4"), Optional.empty());
   }

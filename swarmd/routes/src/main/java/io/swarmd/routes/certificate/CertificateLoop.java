@@ -43,14 +43,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives each host of a route its certificate, and renews it (docs/reference/routes.md, 4). The keys are hosts. A host has at most
- * one call in flight, which answers outside the loop and then wakes it. An order is stored with its key before the CA may issue
+ * Obtains and renews the certificate of each route host (docs/reference/routes.md, 4). The keys are hosts. A host has at most one
+ * call in flight, which completes outside the loop and then wakes it. An order is stored with its key before the CA may issue
  * anything, so a new leader finishes the same order.
  */
 public final class CertificateLoop extends Reconciler<String> {
 
   private static final Logger log = LoggerFactory.getLogger(CertificateLoop.class);
-  /** The key of all that is no single host's. */
+  /** The key for work not specific to a host. */
   private static final String TABLE = "";
   private static final int MOST_CALLS = 4;
   private static final CallPolicy CA_CALL = CallPolicy.withTimeout(Duration.ofMinutes(5));
@@ -71,9 +71,9 @@ public final class CertificateLoop extends Reconciler<String> {
   private boolean hasDoor;
   private boolean hasTable;
 
-  /** What only this leader knows of a host. A new one asks again. */
+  /** Leader-local state of a host. A new leader queries again. */
   private static final class Progress {
-    /** Is written until the secret has another version. If somebody else has changed that, the step is repeated. */
+    /** Written until the secret's version changes. If another writer changed it, the step is repeated. */
     Optional<HostCertificate> result = Optional.empty();
     long resultVersion;
     Optional<Reach> reach = Optional.empty();
@@ -202,7 +202,7 @@ public final class CertificateLoop extends Reconciler<String> {
         : new Unit.Create<>(Table.SECRET, next)));
   }
 
-  /** One turn of a host that has a route. */
+  /** One reconciliation of a routed host. */
   private final class Host {
     private final String name;
     private final Optional<Secret> secret;
@@ -243,7 +243,7 @@ public final class CertificateLoop extends Reconciler<String> {
       }
     }
 
-    /** Needs no server: the swarm's own certificate stands in, and another CA starts without the old one's failures. */
+    /** Needs no server: a locally signed certificate is the fallback, and changing the CA resets the failures. */
     private HostCertificate upToDate(DoorKeys keys) {
       String url = DoorSecrets.acmeUrl(settings);
       HostCertificate.Builder next = stored.toBuilder().setHost(name).clearUnusedSince();
@@ -273,7 +273,7 @@ public final class CertificateLoop extends Reconciler<String> {
       }
     }
 
-    /** A try that has become due, also by {@code route retry}, does not wait for the next poll. */
+    /** An attempt that is due, including by {@code route retry}, does not wait for the next poll. */
     private void poll(Runnable call) {
       boolean isTry = stored.hasNextTry() && !OrderRules.waits(stored, now)
           && WireTime.instant(stored.getNextTry()).isAfter(progress.polledAt);
@@ -325,7 +325,7 @@ public final class CertificateLoop extends Reconciler<String> {
       });
     }
 
-    /** Without an answer the stored time stays. */
+    /** Keeps the stored time if there is no response. */
     private void watchWindow() {
       if (now.isBefore(progress.askAt)) {
         enqueueAt(name, Collections.min(List.of(progress.askAt, WireTime.instant(stored.getRenewAt()))));

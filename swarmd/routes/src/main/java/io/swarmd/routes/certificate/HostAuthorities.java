@@ -9,19 +9,19 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Makes keys and certificates for hosts. No method blocks, and each may be repeated. Futures fail with a {@link Failure}. */
+/** Creates keys and certificates for hosts. No method blocks, and each may be retried. Futures fail with a {@link Failure}. */
 public interface HostAuthorities {
 
-  /** The swarm's account at the CA of its settings. */
+  /** The swarm's account at the configured CA. */
   record Account(DoorSettings settings, DoorKeys keys) {}
 
-  /** What a request to a name has found. */
+  /** The result of probing a host name. */
   enum Reach { NO_ADDRESS, NO_DOOR, DOOR }
 
-  /** @param delay how long DNS records need before the CA may look at them */
+  /** @param delay DNS propagation time before the CA may check the records */
   record Order(String url, String key, Duration delay) {}
 
-  /** When the CA wants a certificate renewed, and when it wants to be asked again (RFC 9773). */
+  /** The CA's suggested renewal window, and when to query it again (RFC 9773). */
   record Window(Instant start, Instant end, Optional<Instant> askAt) {}
 
   /** Its message is for users. */
@@ -31,7 +31,7 @@ public interface HostAuthorities {
     private final boolean endsOrder;
     private final transient Optional<Instant> retryAt;
 
-    /** @param retryAt if the CA has named a time */
+    /** @param retryAt if the CA specified one */
     public Failure(String message, boolean endsOrder, Optional<Instant> retryAt) {
       super(message);
       this.endsOrder = endsOrder;
@@ -49,18 +49,18 @@ public interface HostAuthorities {
 
   DoorKeys newKeys(Instant now);
 
-  /** By the swarm's own CA. */
+  /** Signs with the swarm's own CA. */
   IssuedChain signLocally(DoorKeys keys, String host, Instant now);
 
-  /** Asks the name for a challenge, as the CA would. */
+  /** Requests a challenge from the host, as the CA would. */
   CompletableFuture<Reach> reach(Account account, String host);
 
   /** Creates an order that replaces the stored certificate. Nothing is issued before {@link #finish}. */
   CompletableFuture<Order> order(Account account, HostCertificate stored);
 
-  /** Takes the next step of the stored order. Empty while the CA works. */
+  /** Advances the stored order. Empty while the CA is processing it. */
   CompletableFuture<Optional<IssuedChain>> finish(Account account, HostCertificate stored);
 
-  /** Empty if the CA does not say. */
+  /** Empty if the CA suggests none. */
   CompletableFuture<Optional<Window>> window(Account account, IssuedChain issued);
 }

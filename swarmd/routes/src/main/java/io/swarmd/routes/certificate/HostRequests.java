@@ -27,7 +27,7 @@ final class HostRequests {
 
   private HostRequests() {}
 
-  /** Doors answer any token with the account's thumbprint. */
+  /** Proxies respond to any token with the account's thumbprint. */
   static Reach reach(String host, String thumbprint) throws InterruptedException {
     try {
       var _ = InetAddress.getByName(host);
@@ -63,7 +63,7 @@ final class HostRequests {
     }
   }
 
-  /** A record that stays does no harm. */
+  /** A leftover record is harmless. */
   static void postIfPossible(String hook, String action, String name, String value) {
     try {
       post(hook, action, name, value);

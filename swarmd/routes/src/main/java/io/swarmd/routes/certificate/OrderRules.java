@@ -36,7 +36,9 @@ final class OrderRules {
     return Duration.between(WireTime.instant(issued.getNotBefore()), WireTime.instant(issued.getNotAfter()));
   }
 
-  /** The same window gives the same time, so that asking again writes nothing. A tenth of the lifetime stays for failures. */
+  /**
+   * The same window yields the same time, so a repeated query writes nothing. A tenth of the lifetime is reserved for retries.
+   */
   static HostCertificate inWindow(HostCertificate stored, Window window) {
     IssuedChain issued = stored.getIssued();
     Instant chosen = window.start().plus(Duration.between(window.start(), window.end()).dividedBy(SHARES)
@@ -53,12 +55,12 @@ final class OrderRules {
     return stored.hasNextTry() && now.isBefore(WireTime.instant(stored.getNextTry()));
   }
 
-  /** Whether a name that leads to a door would be ordered now. */
+  /** Whether it would be ordered now if the name reached a proxy. */
   static boolean waitsOnlyForName(HostCertificate stored, Instant now) {
     return !waits(stored, now) || (!stored.getRateLimited() && (stored.getFailures() == 0 || stored.getUnreached()));
   }
 
-  /** Many routers do not lead back inside, so a name with an address is also ordered when its time has come. */
+  /** Many routers lack hairpin NAT, so a name that resolves is also ordered once it is due. */
   static boolean orders(HostCertificate stored, Reach reach, Instant now) {
     return switch (reach) {
       case NO_ADDRESS -> false;
@@ -67,7 +69,7 @@ final class OrderRules {
     };
   }
 
-  /** What is stored of a name that is not ordered now. */
+  /** The state to store for a name not ordered now. */
   static HostCertificate unreached(HostCertificate stored, Reach reach, Instant now) {
     String host = stored.getHost();
     if (reach == Reach.NO_ADDRESS) {
@@ -92,7 +94,7 @@ final class OrderRules {
         : failed(stored, new Failure("the CA has not finished the order within an hour", true, Optional.empty()), now);
   }
 
-  /** The last days of a certificate get more than one try each. */
+  /** Retries more than once a day when a certificate is about to expire. */
   static HostCertificate failed(HostCertificate stored, Failure failure, Instant now) {
     Duration left = Duration.between(now, WireTime.instant(stored.getIssued().getNotAfter()));
     Duration backoff = BACKOFF.get(Math.min(stored.getFailures(), BACKOFF.size() - 1));

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What Debian 12's Pebble lacks: the lasting DNS record of a wildcard, advice on renewals, and external accounts. */
+/** Features that Debian 12's Pebble lacks: persistent DNS records for wildcards, renewal information, and external accounts. */
 @Tag("soak")
 @EnabledIfSystemProperty(named = "pebble.dir", matches = ".+", disabledReason = "needs the programs of Pebble 2.10 or newer")
 class AcmeAuthoritiesSoakTest {
@@ -85,7 +85,7 @@ class AcmeAuthoritiesSoakTest {
     assertThat(window.start()).isStrictlyBetween(WireTime.instant(first.getNotBefore()), WireTime.instant(first.getNotAfter()));
     assertThat(window.askAt()).isPresent();
 
-    // The CA refuses the second order that replaces the same certificate.
+    // The CA rejects a second order that replaces the same certificate.
     HostCertificate stored = none.toBuilder().setIssued(first).build();
     assertThat(List.of(first, obtain(account, stored), obtain(account, stored))).doesNotHaveDuplicates();
   }

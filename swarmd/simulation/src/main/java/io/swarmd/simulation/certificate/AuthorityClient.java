@@ -5,7 +5,7 @@ import io.swarmd.api.Certificate;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** A node's connection to the certificate authority of the managers. Requests and answers may get lost. */
+/** A node's connection to the managers' CA. Requests and responses may be lost. */
 public interface AuthorityClient {
 
   /** Creates connections for a node. */
@@ -23,7 +23,7 @@ public interface AuthorityClient {
   /**
    * Closes the connection.
    *
-   * @param succeeded whether the manager answered
+   * @param succeeded whether the manager responded
    */
   void close(boolean succeeded);
 }

@@ -27,7 +27,7 @@ public final class SimulatedAcme implements HostAuthorities {
   private final Environment environment;
   private final Map<String, Reach> names = new HashMap<>();
   private final List<Instant> orders = new ArrayList<>();
-  /** By the address of the order; empty while the CA still works on it. */
+  /** Keyed by order URL; empty while the CA is processing the order. */
   private final Map<String, Optional<IssuedChain>> issued = new HashMap<>();
   private final Map<String, Instant> earlyWindows = new HashMap<>();
   private Optional<EventLoop> loop = Optional.empty();
@@ -37,22 +37,22 @@ public final class SimulatedAcme implements HostAuthorities {
     this.environment = environment;
   }
 
-  /** Sets what a request to the name finds. Without this call it leads to a door. */
+  /** Sets the reachability of a host name. By default it leads to a proxy. */
   public void name(String host, Reach reach) {
     names.put(host, reach);
   }
 
-  /** Has all calls to the CA fail; empty to end that. */
+  /** Makes all calls to the CA fail; empty to recover. */
   public void fail(Optional<Failure> why) {
     failure = why;
   }
 
-  /** Moves the windows of all present certificates to now, as before a CA revokes them. */
+  /** Moves the renewal windows of all current certificates to now, as a CA does before revoking them. */
   public void recall() {
     certificates().forEach(chain -> earlyWindows.put(chain.getPem(), environment.now()));
   }
 
-  /** When orders were asked for, also in vain. */
+  /** The times of all order requests, including failed ones. */
   public List<Instant> orders() {
     return List.copyOf(orders);
   }

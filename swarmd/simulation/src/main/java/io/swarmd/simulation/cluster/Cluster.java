@@ -109,7 +109,7 @@ public class Cluster implements Managers {
         .allMatch(store -> store.view().get(Table.NODE, nodeId).isPresent());
   }
 
-  /** An agent has to run for this, as the nodes make the calls. */
+  /** Requires a running agent, because nodes call the driver. */
   private CompletableFuture<DriverAnswer> callDriver(String manager, String nodeId, DriverCall call) {
     return network.call(manager, nodeId, () -> workers.stream()
         .filter(worker -> worker.nodeId().equals(nodeId) && worker.isRunning()).findFirst()

@@ -122,13 +122,13 @@ public final class SimulatedManager {
     return running.map(Running::control);
   }
 
-  /** The calls for the homes of volumes, while the manager runs. Its nodes report no volumes. */
+  /** The API for volume homes, while the manager runs. Its nodes report no volumes. */
   public Optional<VolumeHomesService> homes() {
     return running.map(now -> new VolumeHomesService(now.process(), observer.storeOf("control-api", now.store()), members,
         Runnable::run, (_, _) -> CompletableFuture.completedFuture(Map.of())));
   }
 
-  /** Sets who answers for the nodes about backups, from the next start on. */
+  /** Sets the node-side handler of backup calls; takes effect at the next start. */
   public void backUpBy(BackupNodes nodes) {
     volumes = nodes;
   }
@@ -142,7 +142,7 @@ public final class SimulatedManager {
     return running.map(Running::networks);
   }
 
-  /** What nodes have reported to this manager, while it runs. */
+  /** The usage that nodes have reported to this manager, while it runs. */
   public Optional<UsageTracker> usage() {
     return running.map(Running::usage);
   }

@@ -29,7 +29,7 @@ import java.util.function.Function;
  */
 public final class SimulatedMachine implements TaskExecutor, NetworkListener {
 
-  /** Where the managers see every machine. */
+  /** The address of every machine, as the managers see it. */
   public static final String ADDRESS = "192.0.2.7";
 
   private final Environment environment;
@@ -56,7 +56,7 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener {
     this.data = new SlotData(nodeId, observer);
   }
 
-  /** The data of sticky slots. It outlasts a loss of power. */
+  /** The data of sticky slots. It survives a power failure. */
   public SlotData data() {
     return data;
   }
@@ -70,7 +70,7 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener {
     behavior = now;
   }
 
-  /** Has the tasks that come from now on measured. Without this they report nothing, which keeps long simulations quick. */
+  /** Enables usage metrics for new tasks. They are off by default, which keeps long simulations fast. */
   public void measure(Function<Task, Optional<TaskCounters>> counters) {
     meter = Optional.of(counters);
   }
@@ -79,7 +79,7 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener {
     return meter;
   }
 
-  /** Sets what the Prometheus pages of tasks count. */
+  /** Sets the request counts on the tasks' Prometheus endpoints. */
   public void countRequests(Function<Task, CountedRequests> counters) {
     pages = counters;
   }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /** The data of sticky slots and the named volumes on one machine. Each is a count of writes: a task's start and its end. */
 public final class SlotData {
 
-  /** What a copy holds until it is whole. No task can count from here to a real value. */
+  /** The value of an incomplete copy. No task can increment it to a valid value. */
   private static final long TORN = Long.MIN_VALUE / 2;
 
   private final Map<String, Long> writes = new HashMap<>();
@@ -33,12 +33,12 @@ public final class SlotData {
     this.observer = observer;
   }
 
-  /** @param reader asks the node with this id for all its data; it may fail, or never answer */
+  /** @param reader reads all data of the node with the given id; may fail or never complete */
   public void readOthersBy(Function<String, CompletableFuture<Map<String, Long>>> reader) {
     others = reader;
   }
 
-  /** How many writes this machine has of the task's slot. */
+  /** The write count of the task's slot on this machine. */
   public long of(Task task) {
     return writes.getOrDefault(slot(task), 0L);
   }
@@ -59,7 +59,7 @@ public final class SlotData {
     }
   }
 
-  /** What was here is lost at once. The result is what the source had when it was asked. */
+  /** Discards the local data immediately. Returns the source's data at the time of the request. */
   CompletableFuture<Map<String, Long>> beginCopy(Task task) {
     copied(task).forEach(name -> writes.put(name, TORN));
     return others.apply(task.getCopyFromNodeId());

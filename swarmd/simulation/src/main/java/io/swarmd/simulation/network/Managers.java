@@ -11,7 +11,7 @@ import io.swarmd.dispatcher.usage.UsageTracker;
 import java.util.List;
 import java.util.Optional;
 
-/** The managers as seen from the network. Each manager is identified by the name of its place. */
+/** The managers as seen from the network. Each is identified by its machine's name. */
 public interface Managers {
 
   /** The names of all managers. */
@@ -23,7 +23,7 @@ public interface Managers {
   /** The network feed of a manager, which need not be the leader; empty if it does not run. */
   Optional<NetworkFeed> networks(String place);
 
-  /** What a manager knows of the tasks' usage; empty if it does not run. */
+  /** A manager's usage tracker; empty if it is not running. */
   default Optional<UsageTracker> usage(String place) {
     return Optional.empty();
   }

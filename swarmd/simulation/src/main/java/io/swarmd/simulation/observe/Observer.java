@@ -45,7 +45,7 @@ public interface Observer {
   /** A leader has sent the command of a scheduled job to a task. */
   default void commandRuns(String taskId, String job) {}
 
-  /** A leader posts a message to the webhook. Returns why the receiver has not taken it. */
+  /** A leader posts a message to the webhook. Returns the delivery error, if any. */
   default CompletableFuture<Optional<String>> webhookIsCalled(WebhookSettings to, String text, List<Notice> notices) {
     return CompletableFuture.completedFuture(Optional.empty());
   }

@@ -59,7 +59,7 @@ public final class Disks {
   private final Map<String, MachineDisks> machines = new TreeMap<>();
   private StorageBehavior behavior = StorageBehavior.GOOD;
 
-  /** @param isMember whether a node is in the swarm: a removed one may run on, and loses its disks */
+  /** @param isMember whether a node is in the swarm: a removed one may keep running, but loses its disks */
   public Disks(Environment environment, Observer observer, Predicate<String> isMember) {
     this.environment = environment;
     this.loop = environment.newLoop("disks");
@@ -76,7 +76,7 @@ public final class Disks {
     return machines.computeIfAbsent(nodeId, id -> new MachineDisks(this, id, observer));
   }
 
-  /** Which disks are attached to which machines; those that are nowhere are left out. */
+  /** Which disks are attached to which machines; detached disks are omitted. */
   public Map<String, Set<String>> attached() {
     Map<String, Set<String>> attached = new TreeMap<>();
     disks.forEach((id, disk) -> {
@@ -101,9 +101,9 @@ public final class Disks {
   }
 
   /**
-   * Does something after a while, or fails.
+   * Runs an operation after a delay, or fails.
    *
-   * @param what only one thing of this name is done at a time
+   * @param what only one operation per key runs at a time
    */
   <T> CompletableFuture<T> work(String what, Supplier<T> effect) {
     if (!busy.add(what)) {
@@ -135,7 +135,7 @@ public final class Disks {
     return probability > 0 && environment.random().nextDouble() < probability;
   }
 
-  /** A call to the driver's controller. A failure is an answer. */
+  /** Calls the driver's controller. Failures are returned in the response. */
   CompletableFuture<DriverAnswer> call(DriverCall call) {
     try {
       return answer(call).thenApply(answer -> DriverAnswer.newBuilder().setResponse(answer.toByteString()).build())

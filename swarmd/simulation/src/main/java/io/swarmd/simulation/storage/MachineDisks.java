@@ -25,7 +25,7 @@ public final class MachineDisks implements NodeStorage {
   /** The disk of each mounted volume, by the volume's id. */
   private final Map<String, String> mounted = new TreeMap<>();
   private final Map<String, Task> running = new HashMap<>();
-  /** Counts losses of power, which end all that is going on. */
+  /** Counts power failures, which abort all operations in progress. */
   private int outages;
 
   MachineDisks(Disks disks, String nodeId, Observer observer) {
@@ -50,7 +50,7 @@ public final class MachineDisks implements NodeStorage {
     }
     for (VolumeAttachment volume : task.getVolumesList()) {
       String disk = mounted.get(volume.getId());
-      // A removed node loses its disks at once, and may start a task before it hears of that.
+      // A removed node loses its disks immediately, and may start a task before it is notified.
       if (disk == null || disks.isMember(nodeId) && !disks.isAttached(disk, nodeId)) {
         observer.violation("task " + task.getId() + " runs on " + nodeId + " without its volume " + volume.getSource());
       }

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** The backups of the swarm on managers and in targets, each by its name. A backup takes time. */
+/** The swarm backups on managers and in targets, by location name. A backup takes time. */
 public final class SimulatedBackups {
 
   private static final Duration WORK = Duration.ofSeconds(5);
@@ -36,17 +36,17 @@ public final class SimulatedBackups {
     this.network = network;
   }
 
-  /** All that a place ever got. */
+  /** All backups ever stored in a location. */
   public List<KeptBackup> in(String place) {
     return places.computeIfAbsent(place, _ -> new ArrayList<>());
   }
 
-  /** The places that take no backups, to read and to change. */
+  /** The mutable set of locations where backups fail. */
   public Set<String> failing() {
     return failing;
   }
 
-  /** How a leader reaches the managers. */
+  /** The leader's client for the managers. */
   public BackupKeepers from(String leader) {
     if (!on) {
       return BackupKeepers.NONE;
@@ -74,7 +74,7 @@ public final class SimulatedBackups {
     return answer;
   }
 
-  /** Call this before managers start. Without it they make no backups, so that a quiet swarm can be checked to write nothing. */
+  /** Call this before managers start. Backups are off by default, so that tests can check that an idle swarm writes nothing. */
   public void turnOn() {
     on = true;
   }

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The images on all machines. A removal takes time, and goes on when the manager that asked for it is gone. */
+/** The images on all machines. A removal takes time, and continues after the requesting manager is lost. */
 public final class SimulatedImages {
 
   private static final Duration LIST_LIMIT = Duration.ofSeconds(10);
@@ -30,12 +30,12 @@ public final class SimulatedImages {
     this.network = network;
   }
 
-  /** The images of a machine, to read and to change. */
+  /** The mutable list of a machine's images. */
   public List<StoredImage> on(String nodeId) {
     return machines.computeIfAbsent(nodeId, _ -> new ArrayList<>());
   }
 
-  /** How a manager reaches them. */
+  /** A manager's client for the images. */
   public ImagesOnNodes from(String manager) {
     return new ImagesOnNodes(() -> list(manager),
         chosen -> ask(manager, chosen.getNodeId(), REMOVAL_LIMIT, () -> remove(chosen)));

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks that configs are there for all who name them, though their data changes
- * (docs/reference/orchestration/nodes-order-and-schedules.md, section 19).
+ * Checks that referenced configs exist, even when their data changes (docs/reference/orchestration/nodes-order-and-schedules.md,
+ * section 19).
  */
 final class ConfigRules {
 
@@ -71,7 +71,7 @@ final class ConfigRules {
         .forEach(id -> violations.add("config " + id + " is missing for " + by));
   }
 
-  /** What is left to do at rest. */
+  /** Describes what has not converged yet. */
   static Optional<String> missing(StoreView view) {
     return view.all(Table.CONFIG).stream()
         .filter(config -> config.getFormer() && (config.getStillToReplace()

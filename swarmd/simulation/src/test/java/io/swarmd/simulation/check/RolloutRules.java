@@ -28,10 +28,10 @@ import java.util.stream.Collectors;
  */
 public final class RolloutRules {
 
-  /** Managers do not store the label that promotes. So requests with it set this one to the version that they change. */
+  /** Managers do not store the promote label, so requests that carry it also set this one to the version they change. */
   public static final String PROMOTED_AT = "promoted-at";
 
-  /** What is known of one service. */
+  /** The tracked state of one service. */
   private record Known(Set<TaskSpec> promoted, Set<Canary> canaries) {}
 
   private record Canary(Slot slot, TaskSpec version) {}
@@ -51,7 +51,7 @@ public final class RolloutRules {
     return plain(service.getSpec().getTask());
   }
 
-  /** Empty parts mean the same as absent ones, and so does the usual restart policy. */
+  /** Empty fields and the default restart policy are equivalent to absent ones. */
   private static TaskSpec plain(TaskSpec spec) {
     RestartRule rule = RestartRule.of(spec);
     return spec.toBuilder().setPlacement(spec.getPlacement())
@@ -117,7 +117,7 @@ public final class RolloutRules {
       known.canaries().add(canary);
       return;
     }
-    // While a service waits for others, a task that ends is followed by its like.
+    // While a service waits for dependencies, a task that exits is replaced by an identical one.
     boolean again = states.stream().anyMatch(Service::getWaitsForOthers) && known.canaries().contains(canary);
     if (!again && task.getTaskSet() == states.getLast().getRollout().getServingSet()) {
       violations.add("made with a version that was not promoted, and no canary: " + TaskRules.describe(task));
@@ -142,7 +142,7 @@ public final class RolloutRules {
         });
   }
 
-  /** Changes were missed, and promotions among them. */
+  /** Changes were missed, possibly including promotions. */
   void forget(StoreView view) {
     for (Service service : view.all(Table.SERVICE)) {
       Known known = known(service.getId());

@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** Checks that no planned time of a schedule runs twice, and that nothing runs without a time. */
+/** Checks that no scheduled time runs twice, and that nothing runs unscheduled. */
 final class ScheduleRules {
 
   private final Violations violations;
@@ -23,7 +23,7 @@ final class ScheduleRules {
     this.violations = violations;
   }
 
-  /** Whether managers say by the update status when the service runs next, or that it is stopped. */
+  /** Whether the update status reports the service's next run, or that it is stopped. */
   static boolean isAbout(Service service) {
     return Schedule.isSet(service.getSpec().getAnnotations()) || EffectiveService.isStopped(service.getSpec());
   }
@@ -43,7 +43,7 @@ final class ScheduleRules {
     TreeSet<Instant> times = done.computeIfAbsent(now.getId(), id -> new TreeSet<>());
     Instant planned = WireTime.instant(runs.getPlanned());
     if (planned.isBefore(WireTime.instant(old.getPlanned()))) {
-      // A clock was set back by so much that the times after this one were never there.
+      // The clock was set back so far that later times count as not having occurred.
       times.tailSet(planned, false).clear();
     }
     boolean begun = now.getJobStatus().getJobIteration().getIndex() > before.getJobStatus().getJobIteration().getIndex();

@@ -14,14 +14,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks that no task starts before the services that its own depends on were ready
- * (docs/reference/orchestration/nodes-order-and-schedules.md, section 20). The leader decides on a state that may be a little
- * older than the one it writes to.
+ * Checks that no task starts before its service's dependencies were ready
+ * (docs/reference/orchestration/nodes-order-and-schedules.md, section 20). The leader may decide on a slightly older state than
+ * the one it writes to.
  */
 final class StartOrderRules {
 
   private final Violations violations;
-  /** The services that wait, and whether all others were ready at some time since. */
+  /** The waiting services, and whether all their dependencies have been ready at some point since. */
   private final Map<String, Boolean> waiting = new HashMap<>();
 
   StartOrderRules(Violations violations) {

@@ -26,12 +26,13 @@ import java.util.TreeSet;
 
 /**
  * Checks on the machines that a sticky slot never has two writers, and that no task starts on data that lacks a write
- * (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.3 and 24.4). A slot begins anew when it is forgotten or its
- * label is removed. The same holds for a volume with a home, which tasks of different services or slots may write to together.
+ * (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.3 and 24.4). A slot is reset when it is unpinned or its
+ * label is removed. The same holds for a volume with a home, which tasks of different services or slots may write to
+ * concurrently.
  */
 public final class StickyRules {
 
-  /** A slot since it began anew. */
+  /** A slot since its last reset. */
   private static final class Life {
     /** The tasks that were assigned in this time. */
     private final Set<String> tasks = new HashSet<>();
@@ -75,7 +76,7 @@ public final class StickyRules {
     }
   }
 
-  /** Changes were missed, and a slot may have been forgotten by one of them. */
+  /** Changes were missed, and one of them may have unpinned a slot. */
   void forget() {
     slots.clear();
   }
@@ -89,7 +90,7 @@ public final class StickyRules {
         starts);
   }
 
-  /** @param place no two writers may have the same */
+  /** @param place must be unique among writers */
   private void written(String data, String place, Task task, String nodeId, long found, boolean starts) {
     Life life = slots.get(data);
     if (life == null || !life.tasks.contains(task.getId())) {
@@ -123,7 +124,7 @@ public final class StickyRules {
   }
 
   /**
-   * Others than the orchestrator ask a sticky task to stop where they would end another one
+   * Components other than the orchestrator request a sticky task to stop where they would terminate any other task
    * (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.3.3).
    */
   static boolean mayBeStopped(Task old, Task task, Set<String> by) {
@@ -132,7 +133,7 @@ public final class StickyRules {
             && (by.contains("constraint-enforcer") || by.contains("volume-enforcer") || by.contains("slot-homes")));
   }
 
-  /** The nodes that a task without one may go to. */
+  /** The eligible nodes for an unassigned task. */
   static Collection<Node> nodes(StoreView view, Service service, Task task) {
     Sticky mode = Sticky.of(service.getSpec());
     Optional<String> homeId = SlotHome.nodeWithData(view.get(Table.RESOURCE, slot(task)));

@@ -20,8 +20,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * Checks that no assignment takes a team past its quota or off its nodes (docs/reference/teams/quotas.md, section 7). It counts
- * by itself.
+ * Checks that no assignment violates a team's quota or node restrictions (docs/reference/teams/quotas.md, section 7). It computes
+ * usage independently.
  */
 final class TeamRules {
 
@@ -47,7 +47,7 @@ final class TeamRules {
     }
     List<Task> tasks = view.all(Table.TASK).stream()
         .filter(task -> TaskStates.onAgent(task) && Teams.of(task, view).equals(Optional.of(team))).toList();
-    // A successor needs no room of its own, so it may start in a quota that has shrunk.
+    // A replacement needs no extra quota, so it may start after the quota has shrunk.
     if (tasks.stream().filter(task -> Slot.of(task).equals(Slot.of(placed))).count() == 1
         && !predecessorJustEnded(waiting, placed, view)) {
       List<Task> wanted = tasks.stream().filter(TaskStates::wanted).toList();
@@ -57,7 +57,7 @@ final class TeamRules {
     }
   }
 
-  /** The scheduler's write takes a moment. Meanwhile the task whose room the successor takes may end. */
+  /** The scheduler's write takes a moment, during which the replaced task may exit. */
   private static boolean predecessorJustEnded(Task waiting, Task placed, StoreView view) {
     Instant decided = WireTime.instant(placed.getMeta().getUpdatedAt()).minusSeconds(1);
     return view.all(Table.TASK).stream().anyMatch(task -> Slot.of(task).equals(Slot.of(placed)) && TaskStates.terminal(task)

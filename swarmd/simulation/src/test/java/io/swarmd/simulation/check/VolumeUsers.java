@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * The tasks that really run with cluster volumes. A volume for one task has never two, and one for one writer never two writers.
- * Machines that were removed from the swarm do not count: their disks were taken from them.
+ * The tasks that actually run with cluster volumes. A single-task volume never has two tasks, and a single-writer volume never
+ * two writers. Machines removed from the swarm are ignored: their disks were detached.
  */
 final class VolumeUsers {
 

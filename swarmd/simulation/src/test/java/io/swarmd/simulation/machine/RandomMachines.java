@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
 /** Random machines with different hardware and software. */
 public final class RandomMachines implements Cluster.Machines {
 
-  /** An address of a machine that managers see at that of its router. */
+  /** The address of a machine behind NAT. */
   private static final String BEHIND_ROUTER = "10.0.0.2";
 
   private final RandomGenerator random;

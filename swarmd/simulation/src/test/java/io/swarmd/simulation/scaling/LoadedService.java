@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.function.IntToDoubleFunction;
 
 /**
- * A service with an aim of 70% under a load. The store, the usage tracker and the loop are real. Tasks are made up: each runs
- * 20 s after it is asked for, and can use one processor. They share the load evenly; it and each share have a noise of 10%.
+ * A service under load with a 70% target. The store, the usage tracker and the loop are real. Tasks are fake: each starts 20 s
+ * after it is requested, and can use one CPU. They share the load evenly; the load and each share have 10% noise.
  */
 final class LoadedService {
 
@@ -36,11 +36,11 @@ final class LoadedService {
   private static final double NOISE = 0.1;
 
   final StoreFixture store;
-  /** Whether new tasks use a whole processor for 30 s. */
+  /** Whether new tasks use a full CPU for 30 s. */
   boolean burns;
-  /** Whether work that finds no processor waits. Otherwise it is lost. */
+  /** Whether excess work is queued instead of dropped. */
   boolean queues;
-  /** So many of the nodes report nothing. */
+  /** The number of nodes that report nothing. */
   int silentNodes;
 
   private final SimulatedEnvironment environment;
@@ -75,7 +75,7 @@ final class LoadedService {
     environment.runFor(Duration.ofMillis(random.nextInt(15_000)));
   }
 
-  /** Begins as a new leader does, without figures and memory. */
+  /** Starts like a new leader, without metrics or history. */
   void lead() {
     if (runner != null) {
       runner.close();
@@ -100,12 +100,12 @@ final class LoadedService {
     return service().getSpec().getReplicated().getReplicas();
   }
 
-  /** Returns the count after so many seconds with a load of so many processors. */
+  /** Returns the replica count after the given seconds under the given load in CPUs. */
   long run(int seconds, double load) {
     return run(seconds, any -> load);
   }
 
-  /** @param load processors by the second since the beginning */
+  /** @param load CPUs as a function of elapsed seconds */
   long run(int seconds, IntToDoubleFunction load) {
     for (int step = 0; step < seconds / STEP; step++) {
       keepTasks();
@@ -173,12 +173,12 @@ final class LoadedService {
     return counts.stream().mapToLong(Long::longValue).max().orElseThrow();
   }
 
-  /** The second at which the count first was so high. */
+  /** The second at which the count first reached this value. */
   int reached(double count) {
     return STEP * (1 + (int) counts.stream().takeWhile(one -> one < count).count());
   }
 
-  /** How often growing followed shrinking, or the other way round. */
+  /** How often the scaling direction reversed. */
   int turns() {
     int turns = 0;
     int direction = 0;

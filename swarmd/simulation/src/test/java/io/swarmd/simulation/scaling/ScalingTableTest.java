@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Holds and prints the table for testing/bench/README.md. */
+/** Verifies and prints the table for testing/bench/README.md. */
 @SuppressWarnings("UnnecessaryLambda") // they name the columns of the table
 @Tag("longer")
 class ScalingTableTest {

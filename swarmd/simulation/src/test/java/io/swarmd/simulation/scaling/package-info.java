@@ -1,2 +1,2 @@
-/** Scaling by load, with the real loop and the real usage tracker under made-up loads. */
+/** Autoscaling, with the real loop and usage tracker under synthetic loads. */
 package io.swarmd.simulation.scaling;

@@ -45,11 +45,11 @@ public final class AccessControl {
   private AccessControl() {}
 
   /**
-   * Returns the handler that has to run before all others.
+   * Returns the handler that must run before all others.
    *
    * @param isSecure whether browsers connect with TLS
-   * @param routes gets the routes for logging in
-   * @param own clients that name no user
+   * @param routes receives the login routes
+   * @param own clients whose calls carry no user
    */
   public static Handler accessFilter(Access access, boolean isSecure, Routes routes, Managers own, WebStreams streams) {
     Sessions sessions = new Sessions();
@@ -59,7 +59,7 @@ public final class AccessControl {
     if (!(access instanceof Access.Certificate)) {
       new ProviderLogin(own, streams, isSecure).routes(routes);
     }
-    // The browser's EventSource hides why a stream was refused, so the page asks here.
+    // The browser's EventSource hides why a stream was rejected, so the page queries this route.
     routes.get("/api/admitted", call -> Reply.ok(JsonNodeFactory.instance.objectNode()));
     return new AccessFilter(access, sessions, streams);
   }
@@ -130,7 +130,7 @@ public final class AccessControl {
       Optional<Refusal> refusal = foreign(request)
           .or(() -> policy.isPresent() ? underPolicy(request, policy.get()) : withoutPolicy(request))
           .or(() -> viewingOnly(request));
-      // A request for a login is no refusal: each visit begins with one.
+      // A login prompt is not a rejection: each visit begins with one.
       refusal.filter(why -> policy.isPresent() && why.status == 403).ifPresent(why -> streams.audit().refused(
           RequestUser.of(request).toBuilder().setAddress(RequestUser.address(request)).build(),
           request.getMethod() + " " + Request.getPathInContext(request), why.text));
@@ -245,8 +245,8 @@ public final class AccessControl {
   }
 
   /**
-   * Logs in users who know the password. A wrong password delays the answer by one second. Each address may try four times at
-   * once; further attempts wait, so that an attacker neither locks out others nor delays them for long.
+   * Password login. A wrong password delays the response by one second. Each address may make four concurrent attempts; further
+   * ones wait, so that an attacker neither locks out others nor delays them for long.
    */
   private static final class LoginRoute {
 

@@ -36,8 +36,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Logs users in at the policy's provider, by the code flow with PKCE (docs/reference/teams/web-ui.md, 6.2). The provider sends
- * the browser back to the web UI, whose script passes the code on: so no request of another site has to be let in. A pending
+ * Logs users in at the policy's provider, using the code flow with PKCE (docs/reference/teams/web-ui.md, 6.2). The provider
+ * redirects the browser to the web UI, whose script forwards the code, so no cross-site request has to be allowed. A pending
  * login is only a cookie. State, nonce and verifier are signatures of it, so nobody can fill the server's memory or finish
  * another browser's login.
  */
@@ -60,7 +60,7 @@ final class ProviderLogin {
   private final Sessions signatures = new Sessions();
   private final Semaphore free = new Semaphore(AT_A_TIME, true);
 
-  /** @param own clients that name no user */
+  /** @param own clients whose calls carry no user */
   ProviderLogin(Managers own, WebStreams streams, boolean isSecure) {
     this.own = own;
     this.streams = streams;
@@ -72,7 +72,7 @@ final class ProviderLogin {
         .post(LOGOUT, this::logOut);
   }
 
-  /** Everybody may call these routes, and they ask the leader and the provider. */
+  /** These routes are unauthenticated, and they call the leader and the provider. */
   private Reply limited(Routes.Handler route, Call call) {
     try {
       if (!free.tryAcquire(ANSWER_SECONDS, TimeUnit.SECONDS)) {
@@ -91,7 +91,7 @@ final class ProviderLogin {
     }
   }
 
-  /** The secrets of one login. They hold for its cookie, its provider and its redirect address only. */
+  /** The secrets of one login. They are bound to its cookie, provider and redirect URI. */
   private record Attempt(String state, String nonce, String verifier) {}
 
   private Attempt attempt(String cookie, OidcProvider provider, String redirect) {
@@ -104,7 +104,7 @@ final class ProviderLogin {
         .orElseThrow(() -> new Failure(409, "this swarm has no login provider: its access policy needs the key oidc"));
   }
 
-  /** The browser knows the page's address, also behind a tunnel or a proxy. The provider accepts only those that it was given. */
+  /** The browser knows the page's URL, even behind a tunnel or proxy. The provider accepts only registered URLs. */
   private static String redirect(Call call) {
     try {
       return OutboundClient.address(call.body().path("redirect").asText()).toString();
@@ -153,7 +153,7 @@ final class ProviderLogin {
     User stranger = User.newBuilder().setAddress(call.client()).build();
     String cookie = UserSessions.value(call.header("Cookie"), signatures.cookie());
     Attempt attempt = attempt(cookie, settings, redirect);
-    // Only a cookie of begin() has a fitting state, so its time can be parsed after that.
+    // Only a cookie from begin() has a matching state, so its time is safe to parse afterwards.
     if (!MessageDigest.isEqual(bytes(attempt.state), bytes(call.body().path("state").asText()))
         || Instant.now().getEpochSecond() >= Long.parseLong(cookie.substring(0, cookie.indexOf('.')))) {
       throw refuse(stranger, 401, "this login was not started in this browser, or is older than 10 minutes: log in again");

@@ -13,9 +13,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/**
- * Creates and checks session cookies. A cookie contains the end of the session, signed with a key that only this process knows.
- */
+/** Creates and checks session cookies. A cookie contains the session's expiry, signed with a key that only this process knows. */
 final class Sessions {
 
   static final Duration LONGEST = Duration.ofHours(12);

@@ -91,7 +91,7 @@ final class UserSessions {
     return ticket;
   }
 
-  /** A session counts only under the provider that it began with: another one may have other people of the same names. */
+  /** A session is valid only for the provider that issued it: at another provider, the same name may be another person. */
   synchronized Optional<User> user(String ticket, Policy policy, Instant now) {
     return Optional.ofNullable(sessions.get(ticket))
         .filter(session -> now.isBefore(session.end) && session.provider.equals(policy.message().getOidc())).map(Session::user);

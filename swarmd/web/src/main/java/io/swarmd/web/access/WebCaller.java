@@ -26,7 +26,7 @@ public record WebCaller(User user, Optional<Policy> policy) {
     return policy.map(Policy::message);
   }
 
-  /** What the page says about its user. */
+  /** The user's details for the page. */
   public ObjectNode json() {
     Rights rights = rights();
     ObjectNode json = JsonNodeFactory.instance.objectNode().put("name", VisibleText.message(user.getName()))
@@ -37,7 +37,7 @@ public record WebCaller(User user, Optional<Policy> policy) {
     return json;
   }
 
-  /** Why a user without a role gets nothing. */
+  /** The error for a user without a role. */
   String refusal() {
     return "user " + VisibleText.message(user.getName()) + " has no role in the access policy of this cluster";
   }

@@ -52,7 +52,7 @@ public final class WebStreams implements AutoCloseable {
   private Optional<Channel> audited = Optional.empty();
   private AuditReporter audit = AuditReporter.NONE;
 
-  /** @param own clients that name no user */
+  /** @param own clients whose calls carry no user */
   public WebStreams(Managers own) {
     this.own = own;
   }
@@ -62,8 +62,8 @@ public final class WebStreams implements AutoCloseable {
   }
 
   /**
-   * Reads the policy. If the manager does not answer and none was seen, there is none: calls then name an unknown user, who gets
-   * nothing under a policy.
+   * Reads the policy. If the manager does not respond and no policy was seen, assumes none: calls then carry an unknown user, who
+   * has no access under a policy.
    */
   Optional<Policy> policy() {
     try {
@@ -88,7 +88,7 @@ public final class WebStreams implements AutoCloseable {
     return new Copy(parts.getFirst().getVersion(), policy);
   }
 
-  /** A policy with another time of creation was removed meanwhile, and that ends all logins. */
+  /** A different creation time means that the policy was removed meanwhile, which ends all sessions. */
   private synchronized void endSessionsOfOtherPolicy(Timestamp created) {
     if (!created.equals(policyCreated)) {
       policyCreated = created;
@@ -114,7 +114,7 @@ public final class WebStreams implements AutoCloseable {
     return admitted().orElseThrow(() -> new Failure(503, "the access policy has just changed: try again"));
   }
 
-  /** Empty if the policy has changed since the filter let the request in, and would not let it in now. */
+  /** Empty if the policy has changed since the filter admitted the request, and would now reject it. */
   private Optional<WebCaller> admitted() {
     User user = CallingUser.current().orElse(CallingUser.UNKNOWN);
     return Optional.of(new WebCaller(user, policy())).filter(caller ->
@@ -198,7 +198,7 @@ public final class WebStreams implements AutoCloseable {
     watching = Optional.empty();
   }
 
-  /** A response that lasts. */
+  /** A long-lived response. */
   public final class OpenStream implements AutoCloseable {
 
     private final WebCaller caller;

@@ -66,7 +66,7 @@ public record ChangeRoutes(Managers managers) {
     return resize(service, spec);
   }
 
-  /** Replaces all labels for scaling by load; an empty object removes them. Managers check the values. */
+  /** Replaces all autoscaling labels; an empty object removes them. Managers validate the values. */
   private ObjectNode scaling(Call call) {
     JsonNode wanted = call.body();
     if (!wanted.isObject()) {

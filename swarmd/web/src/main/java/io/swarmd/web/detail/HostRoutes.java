@@ -9,7 +9,7 @@ import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.model.text.VisibleText;
 
-/** Serves the routes of the services that the user may see, with their figures. */
+/** Serves the routes of the services that the user may see, with their metrics. */
 public record HostRoutes(Managers managers) {
 
   public void routes(Routes routes) {

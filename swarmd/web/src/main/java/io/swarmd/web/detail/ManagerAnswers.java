@@ -8,7 +8,7 @@ import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import java.util.function.Function;
 
-/** Answers a request with JSON from a manager. If the manager rejects, the client gets the manager's error text. */
+/** Responds with JSON from a manager. If the manager rejects the call, the client gets its error message. */
 public record ManagerAnswers(Function<Call, ObjectNode> answer) implements Routes.Handler {
 
   @Override

@@ -11,7 +11,7 @@ public final class VolumeEntry {
 
   private VolumeEntry() {}
 
-  /** @param nodeName returns how to call a node, by its id */
+  /** @param nodeName maps a node id to its display name */
   public static String of(Volume volume, UnaryOperator<String> nodeName) {
     VolumeSpec spec = volume.getSpec();
     ShownVolume shown = ShownVolume.of(volume, nodeName);

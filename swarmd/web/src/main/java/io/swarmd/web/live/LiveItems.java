@@ -58,7 +58,7 @@ final class LiveItems {
     return json(all);
   }
 
-  /** Ids need no escaping: managers or this module make them, of letters, digits and blanks. */
+  /** Ids need no escaping: managers or this module generate them from letters, digits and spaces. */
   private static String json(Map<Kind, Map<String, String>> things) {
     StringBuilder json = new StringBuilder("{");
     things.forEach((kind, entries) -> {

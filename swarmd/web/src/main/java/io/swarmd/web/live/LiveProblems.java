@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Keeps the items for what needs a look, by the rules that the webhook goes by. Not thread-safe. */
+/** Maintains the problem items, using the same rules as the webhook. Not thread-safe. */
 final class LiveProblems {
 
   private final LiveItems items;
@@ -26,7 +26,7 @@ final class LiveProblems {
   /** By service, then by id. */
   private final Map<String, Map<String, Task>> tasks = new HashMap<>();
   private final Map<String, String> serviceOfTask = new HashMap<>();
-  /** The ids of items, by where they come from. */
+  /** Item ids by source. */
   private final Map<String, Set<String>> shown = new HashMap<>();
   private final Set<String> changedServices = new HashSet<>();
   private boolean nodesChanged;

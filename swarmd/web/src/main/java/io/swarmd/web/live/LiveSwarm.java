@@ -49,12 +49,12 @@ public final class LiveSwarm implements AutoCloseable {
   /** Limit of watches, as each holds what its user sees of the swarm. */
   public static final int MAX_WATCHES = 50;
 
-  /** Whose watch a browser reads. A new policy gets new watches, so nothing that was seen under the old one stays. */
+  /** The key of a browser's watch. A new policy gets new watches, so no data from the old one is retained. */
   private record Reader(User user, Optional<AccessPolicy> policy) {
 
     /**
-     * Users who only look share a stand-in, whose rights no policy changes. Others share nothing: the next policy may give one of
-     * them more, and the manager applies it before this server has heard of it.
+     * Viewers share a placeholder user, whose permissions no policy changes. Others share nothing: the next policy may grant one
+     * of them more, and the manager applies it before this server is notified.
      */
     static Reader of(WebCaller caller) {
       Rights rights = caller.rights();
@@ -85,9 +85,9 @@ public final class LiveSwarm implements AutoCloseable {
   private int viewers;
 
   /**
-   * @param managers clients that name no user
-   * @param own facts about this page, in JSON
-   * @param linger how long to keep watching without browsers, as a reload disconnects only for a moment
+   * @param managers clients whose calls carry no user
+   * @param own details of this page, in JSON
+   * @param linger how long to keep watching without browsers, as a reload disconnects only briefly
    */
   public LiveSwarm(Managers managers, String own, Duration linger) {
     this.managers = managers;
@@ -232,7 +232,7 @@ public final class LiveSwarm implements AutoCloseable {
           || (event.getAction() == WatchActionKind.WATCH_ACTION_CREATE && !meta.getCreatedAt().equals(meta.getUpdatedAt())));
     }
 
-    /** The policy has changed, so the streams of this watch end. Each further try would be a line of the audit log. */
+    /** The policy has changed, so this watch's streams end. Each retry would add an audit log entry. */
     private void stopIfDenied(StatusRuntimeException refused) {
       if (refused.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
         context.cancel(null);
@@ -287,7 +287,7 @@ public final class LiveSwarm implements AutoCloseable {
       }
     }
 
-    /** Without an answer the last one stays. The page says if there is no leader, and an older one has none of these. */
+    /** On failure the last result is kept. The page reports a missing leader itself, and an older leader has no such problems. */
     private void pollProblems() {
       while (!context.isCancelled()) {
         try {

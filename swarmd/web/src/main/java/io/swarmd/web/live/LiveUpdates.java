@@ -113,7 +113,7 @@ final class LiveUpdates {
     if (missed.isPresent()) {
       return new Part(position(), false, missed.get());
     }
-    // The whole includes the pending changes, so its position must be after them. Otherwise the browser would get them twice.
+    // The snapshot includes the pending changes, so its position must be after them. Otherwise the browser would get them twice.
     publishChanges();
     return new Part(position(), true, List.of(items.whole()));
   }

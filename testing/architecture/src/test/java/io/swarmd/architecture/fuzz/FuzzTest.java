@@ -24,7 +24,7 @@ class FuzzTest {
     }
   }
 
-  /** A find is saved in {@code target/fuzz}. Copy it to the target's inputs, and it is a test. */
+  /** Findings are saved in {@code target/fuzz}. Copy one to the target's inputs to make it a test. */
   @Tag("soak")
   @ParameterizedTest
   @EnumSource
@@ -41,7 +41,7 @@ class FuzzTest {
         .redirectErrorStream(true).redirectOutput(log.toFile()).start();
 
     assertThat(jazzer.waitFor()).as("see %s", log).isZero();
-    // With --keep_going Jazzer exits with 0 after a find too.
+    // With --keep_going, Jazzer exits with 0 even after a finding.
     assertThat(Files.readString(log, StandardCharsets.ISO_8859_1).lines().filter(line -> line.startsWith("== Java Exception")))
         .as("see %s", log).isEmpty();
   }

@@ -39,7 +39,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The parsers that are fuzzed. Each reads its input or refuses it in its own way; anything else is a find. */
+/** The fuzzed parsers. Each parses its input or rejects it in its own way; anything else is a finding. */
 public enum Target {
 
   COMPOSE(ComposeException.class, input -> Project.read(new ComposeRequest(Path.of("/shop")), files(input), Map.of("A", "1"))),
@@ -83,7 +83,7 @@ public enum Target {
     }
   }
 
-  /** The inputs that the fuzzer begins with, and those that it has found faults with. */
+  /** The seed corpus, and inputs that have revealed bugs. */
   Path inputs() {
     return Path.of("src/test/resources/fuzz", name().toLowerCase(Locale.ROOT));
   }
@@ -124,7 +124,7 @@ public enum Target {
     return labels.build();
   }
 
-  /** Loops read the labels of other programs without a check before. */
+  /** Loops read other programs' labels without prior validation. */
   private static Object labels(byte[] input) throws Exception {
     ServiceSpec.Builder builder = ServiceSpec.newBuilder().setAnnotations(annotations(input));
     builder.getReplicatedBuilder().setReplicas(1);

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** The texts that stand in classes. */
+/** The string constants in classes. */
 record Constants(JavaClasses classes) {
 
   Set<String> texts() {

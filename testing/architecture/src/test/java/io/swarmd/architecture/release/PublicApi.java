@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 record PublicApi(SortedMap<String, Set<String>> members) {
 
   private static final List<String> LEFT_OUT = List.of("io.swarmd.api", "io.swarmd.swarmd", "io.swarmd.swarmctl");
-  /** Before a method that whoever implements the class has to have. */
+  /** Marks a method that implementers must provide. */
   private static final String TO_IMPLEMENT = "abstract ";
   private static final Set<String> OF_EVERY_CLASS = Set.of("equals", "hashCode", "toString");
   private static final String INDENT = "  ";
@@ -41,7 +41,7 @@ record PublicApi(SortedMap<String, Set<String>> members) {
         && found.getModifiers().contains(JavaModifier.PUBLIC) && found.getEnclosingClass().map(PublicApi::isPublic).orElse(true);
   }
 
-  /** With what it inherits, as callers do not see who has a member. */
+  /** Includes inherited members, as callers do not see where a member is declared. */
   private static Set<String> members(JavaClass owner) {
     boolean whole = !owner.getModifiers().contains(JavaModifier.ABSTRACT);
     return Stream.of(owner.getConstructors(), owner.getAllMethods(), owner.getAllFields()).flatMap(Collection::stream)
@@ -87,7 +87,7 @@ record PublicApi(SortedMap<String, Set<String>> members) {
     return new PublicApi(members);
   }
 
-  /** What of this a later version lacks, and what it asks of those who implement a class that this did not. */
+  /** The members that a later version removes, and those that it newly requires of implementers. */
   List<String> brokenBy(PublicApi later) {
     return members.entrySet().stream().flatMap(released -> Optional.ofNullable(later.members.get(released.getKey()))
         .map(now -> broken(released.getKey(), released.getValue(), now)).orElse(Stream.of(released.getKey() + " is missing")))

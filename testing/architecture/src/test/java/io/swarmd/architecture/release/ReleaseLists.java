@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** Prints one list of a release from its compiled classes, for {@code bin/record-release}. */
 public final class ReleaseLists {
 
-  /** The packages that the page on embedding promises. Each is in the module of its last name. */
+  /** The packages that the embedding page declares stable. Each is in the module named after its last segment. */
   private static final List<String> PROMISED = List.of("embed", "junit", "simulation");
 
   private ReleaseLists() {}

@@ -12,7 +12,7 @@ import io.swarmd.testtools.Released;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What programs, dashboards and Compose files use of each release is still in the classes of today. */
+/** The current classes still provide everything that programs, dashboards and Compose files use of each release. */
 @ArchTag("longer")
 @AnalyzeClasses(packages = "io.swarmd", importOptions = ImportOption.DoNotIncludeTests.class)
 class ReleasedClassesTest {
@@ -25,7 +25,7 @@ class ReleasedClassesTest {
         .as("keep the old name working beside the new one").isEmpty());
   }
 
-  /** Dashboards and alerts ask for metrics by these names. */
+  /** Dashboards and alerts query metrics by these names. */
   @ArchTest
   static void everyMetricIsMeasured(JavaClasses classes) {
     Set<String> texts = new Constants(classes).texts();

@@ -35,7 +35,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Holds {@link NewField#ALL} against the fields that each release really had. */
+/** Compares {@link NewField#ALL} with the fields that each release actually had. */
 class StoredFieldsTest {
 
   private static final List<Descriptor> OBJECTS =
@@ -83,7 +83,7 @@ class StoredFieldsTest {
     });
   }
 
-  /** Visits all that can be stored. What lies within a new field counts from that field's release, too. */
+  /** Visits all storable fields. Fields nested in a new field inherit its release. */
   private static final class Walk {
 
     private final Map<FieldDescriptor, Release> declared;
@@ -111,7 +111,7 @@ class StoredFieldsTest {
       if (field.getJavaType() == JavaType.MESSAGE) {
         visit(field.getMessageType(), since);
       } else if (field.getJavaType() == JavaType.ENUM) {
-        // A new value cannot be declared, as the gate does not look at values: it needs a new field.
+        // A new enum value cannot be declared, as the gate does not check values: it needs a new field.
         field.getEnumType().getValues()
             .forEach(value -> check(field.getEnumType().getFullName() + "." + value.getName(), since, since));
       }

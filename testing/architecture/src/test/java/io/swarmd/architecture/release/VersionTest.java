@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code bin/version} in a repository of its own, judged by dpkg. */
+/** Runs {@code bin/version} in a scratch repository, and compares versions with dpkg. */
 @Needs({"git", "dpkg"})
 class VersionTest {
 

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** A machine with a Docker Engine, and perhaps {@code swarmd} beside it. {@code testing/bench/machine} makes it. Needs root. */
+/** A machine with a Docker Engine and optionally {@code swarmd}. Created by {@code testing/bench/machine}. Needs root. */
 public final class EngineMachine implements AutoCloseable {
 
   /** The kernel removes the link of a machine some time after its end, so the next machine needs another name and address. */
@@ -67,7 +67,7 @@ public final class EngineMachine implements AutoCloseable {
     swarm("version");
   }
 
-  /** Runs {@code docker} with the program that has the swarm. */
+  /** Runs {@code docker} against the daemon that manages the swarm. */
   public String swarm(String... arguments) {
     return Commands.run(docker(swarmSocket(), arguments));
   }

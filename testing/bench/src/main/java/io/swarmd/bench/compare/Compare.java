@@ -181,7 +181,7 @@ public final class Compare implements Callable<Integer> {
     }
   }
 
-  /** Writes a JSON object for each row, with all measured figures. */
+  /** Writes a JSON object for each row, with all results. */
   static final class JsonLine {
 
     private JsonLine() {}
@@ -213,7 +213,7 @@ public final class Compare implements Callable<Integer> {
     }
   }
 
-  /** Writes a Markdown table. Figures that miss their goal are bold. */
+  /** Writes a Markdown table. Results that miss their goal are bold. */
   static final class MarkdownTable {
 
     private static final int REASON_LENGTH = 120;

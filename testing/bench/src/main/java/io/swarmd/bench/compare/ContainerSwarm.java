@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A manager and a worker that both run real containers, driven by the {@code docker} command. The events of the Engines say when
- * a step has ended, because polling would take processor time from it.
+ * A manager and a worker that both run real containers, driven by the {@code docker} command. Engine events signal the end of a
+ * step, because polling would take CPU time from it.
  */
 final class ContainerSwarm implements Measured {
 
@@ -31,7 +31,7 @@ final class ContainerSwarm implements Measured {
     this.worker = new EngineMachine(root, checkout);
   }
 
-  /** @param checkout whose {@code swarmd} has the swarm; without one the Engines have it */
+  /** @param checkout whose {@code swarmd} manages the swarm; if empty, the Engines do */
   static ContainerSwarm start(Path root, Optional<Path> checkout) {
     ContainerSwarm swarm = new ContainerSwarm(root, checkout);
     try {
@@ -96,7 +96,7 @@ final class ContainerSwarm implements Measured {
     return untilStarted(replicas - 1, "service", "scale", "--detach", service + "=" + replicas);
   }
 
-  /** Seconds until new containers run in place of all that a service has. */
+  /** Seconds until all containers of a service are replaced. */
   double replace(String service, int replicas) {
     return untilStarted(replicas, "service", "update", "--detach", "--force", "--no-resolve-image", service);
   }
@@ -110,7 +110,7 @@ final class ContainerSwarm implements Measured {
     return seconds(destroyed, created.get() - others, "service", "rm", service);
   }
 
-  /** Seconds for three usual lists. */
+  /** Seconds for three common list commands. */
   double list(String service) {
     long start = System.nanoTime();
     manager.swarm("service", "ls");
@@ -121,7 +121,7 @@ final class ContainerSwarm implements Measured {
 
   private double untilStarted(int containers, String... command) {
     double seconds = seconds(started, started.get() + containers, command);
-    // A container that ends at once must not count, and the next step must not meet the rest of this one.
+    // A container that exits immediately must not count, and this step must not overlap with the next.
     Polling.until("all tasks RUNNING", LOOK, LIMIT,
         () -> manager.swarm("service", "ls", "--format={{.Replicas}}").lines().allMatch(line -> line.matches("(\\d+)/\\1")));
     return seconds;

@@ -8,9 +8,9 @@ import java.util.OptionalDouble;
 /**
  * A row with its measurements.
  *
- * @param other what {@link Side#SWARMD} is compared with
+ * @param other the baseline for {@link Side#SWARMD}
  * @param figures in the order of measurement
- * @param failures why figures of a side are missing
+ * @param failures why a side's results are missing
  * @param otherCores CPU cores that other programs used meanwhile
  */
 record Line(Row row, Side other, Map<Side, List<Double>> figures, Map<Side, String> failures, double otherCores) {
@@ -21,7 +21,7 @@ record Line(Row row, Side other, Map<Side, List<Double>> figures, Map<Side, Stri
         : OptionalDouble.of(Median.of(measured.stream().mapToDouble(Double::doubleValue).toArray()));
   }
 
-  /** How many times as fast as the other side, by the medians; empty unless both sides have figures. */
+  /** The speedup over the other side, by medians; empty unless both sides have results. */
   OptionalDouble timesAsFast() {
     OptionalDouble ours = median(Side.SWARMD);
     OptionalDouble theirs = median(other);
@@ -29,7 +29,7 @@ record Line(Row row, Side other, Map<Side, List<Double>> figures, Map<Side, Stri
         ? row.unit.timesAsFast(ours.getAsDouble(), theirs.getAsDouble()) : OptionalDouble.empty();
   }
 
-  /** Beside another checkout the goal is to be as fast, but for what runs differ by. */
+  /** Compared with another checkout, the goal is equal speed within the noise between runs. */
   Goal goal() {
     return other == Side.RELEASE && row.goal instanceof Goal.TimesAsFast ? Goal.timesAsFast(0.9) : row.goal;
   }

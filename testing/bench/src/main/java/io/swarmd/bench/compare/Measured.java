@@ -3,13 +3,13 @@ package io.swarmd.bench.compare;
 import java.util.List;
 import java.util.Map;
 
-/** What runs for one side while it is measured. */
+/** The system under test for one side. */
 interface Measured extends AutoCloseable {
 
   /** Its processes. They and their descendants do not count as other programs. */
   List<Long> pids();
 
-  /** The figures that its start gave. */
+  /** The results measured during its start. */
   default Map<Row, Double> startFigures() {
     return Map.of();
   }

@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 record Plan(Path root, Path measured, boolean withEngines, int engineFailovers, int divisor, Optional<Path> release) {
 
-  /** What {@link Side#SWARMD} is compared with. */
+  /** The baseline for {@link Side#SWARMD}. */
   Side other(Row row) {
     return row.ofTeams() ? Side.NO_POLICY : release.isPresent() ? Side.RELEASE : Side.ENGINE;
   }

@@ -69,7 +69,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
     }
 
     private static void first(Turns<ContainerSwarm> turns) {
-      // The swarm that was made last would else be measured while it still sets itself up.
+      // Otherwise the last swarm created would be measured while still initializing.
       Programs.rest();
       turns.measure(Row.MEMORY_BESIDE_ENGINE, swarm -> Programs.mib(swarm.workerPid()));
       turns.measure(Row.FIRST_SERVICE, swarm -> swarm.create("first", ON_WORKER));
@@ -203,7 +203,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
     }
   }
 
-  /** A member's calls under a policy, beside the same calls without one. */
+  /** A member's calls under a policy, compared with the same calls without one. */
   private static final class Teams {
 
     private static final int WORKERS = 100;

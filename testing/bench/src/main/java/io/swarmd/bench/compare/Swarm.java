@@ -95,7 +95,7 @@ final class Swarm implements Measured {
     return calls / seconds(measurementsOf(bench -> Creating.run(bench, name(), calls, callers)).getFirst());
   }
 
-  /** From now on services are those of a team. With the policy its member calls; without, the node itself as before. */
+  /** Switches to a team's services. With the policy, calls are made as its member; without, as the node itself. */
   void useTeams(boolean withPolicy) {
     specs = TwentyTeams::service;
     if (withPolicy) {

@@ -80,7 +80,7 @@ record Trial(Plan plan, Set<Row> wanted, Results results) {
     });
   }
 
-  /** Records that the current and the remaining rows have no figure, or miss one. */
+  /** Records that the current and remaining rows have missing results. */
   void failed(Side side, Set<Row> measured, RuntimeException failure) {
     String reason = failure.getMessage() == null ? failure.toString() : failure.getMessage();
     wanted.stream().filter(row -> measured.contains(row) || !results.has(row, side))

@@ -21,7 +21,7 @@ final class Turns<S extends Measured> implements AutoCloseable {
 
   private final Trial trial;
   private final Map<Side, S> swarms = new EnumMap<>(Side.class);
-  /** The steps in which the last side begins next time. Two steps that follow each other would else never change their order. */
+  /** The steps in which the last side goes first next time. Otherwise two consecutive steps would never change their order. */
   private final Set<Set<Row>> lastFirst = new HashSet<>();
 
   Turns(Trial trial) {
@@ -54,7 +54,7 @@ final class Turns<S extends Measured> implements AutoCloseable {
     });
   }
 
-  /** Runs the step once on every side and records its figure. */
+  /** Runs the step once on every side and records its result. */
   void measure(Row row, ToDoubleFunction<S> step) {
     each(Set.of(row), swarm -> Map.of(row, step.applyAsDouble(swarm)));
   }
@@ -66,7 +66,7 @@ final class Turns<S extends Measured> implements AutoCloseable {
     }
   }
 
-  /** Runs the step once on every side and records its figures for these rows. */
+  /** Runs the step once on every side and records its results for these rows. */
   void each(Set<Row> rows, Function<S, Map<Row, Double>> step) {
     List<Side> order = new ArrayList<>(swarms.keySet());
     boolean reversed = lastFirst.remove(rows);

@@ -4,7 +4,7 @@ import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.OptionalDouble;
 
-/** The units of the figures. */
+/** The units of the results. */
 enum Unit {
   PER_SECOND(0, "/s"),
   SECONDS(2, " s"),
@@ -19,7 +19,7 @@ enum Unit {
     this.suffix = suffix;
   }
 
-  /** Formats a measured figure. */
+  /** Formats a measured value. */
   String text(double figure) {
     return String.format(Locale.ROOT, "%." + decimals + "f", figure) + suffix;
   }
@@ -33,7 +33,7 @@ enum Unit {
     return BigDecimal.valueOf(figure).stripTrailingZeros().toPlainString();
   }
 
-  /** How many times as fast the first figure is; empty if the unit is not a speed. */
+  /** The speedup of the first value; empty if the unit is not a speed. */
   OptionalDouble timesAsFast(double figure, double than) {
     return switch (this) {
       case PER_SECOND -> OptionalDouble.of(figure / than);

@@ -33,7 +33,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Runs all requested measurements of the data plane, and reports for each figure whether it meets its goal. */
+/** Runs all requested data plane benchmarks, and reports whether each result meets its goal. */
 @Command(name = "data-plane", mixinStandardHelpOptions = true, sortOptions = false,
     description = "Measures virtual IPs, changes, the start of tasks and idle cost on two machines made of namespaces.")
 public final class DataPlane implements Callable<Integer> {

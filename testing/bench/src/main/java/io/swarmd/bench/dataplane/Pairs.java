@@ -9,8 +9,8 @@ import java.util.stream.IntStream;
 /**
  * Two alternatives that are measured in turn, so that other load on the machine affects both equally.
  *
- * @param ours figures of our alternative
- * @param plain figures of the plain one
+ * @param ours results of our alternative
+ * @param plain results of the baseline
  */
 record Pairs(double[] ours, double[] plain) {
 

@@ -5,13 +5,13 @@ import java.util.Locale;
 /**
  * A row of the table.
  *
- * @param detail the measurements behind the figure
+ * @param detail the measurements behind the result
  */
 record Row(String what, String figure, String goal, boolean met, String detail) {
 
   static final String HEAD = String.format("%-62s %9s  %-9s %-6s %s", "", "measured", "goal", "", "from");
 
-  /** A figure without a goal. */
+  /** A result without a goal. */
   static Row only(String what, double figure, String detail) {
     return new Row(what, number("%.3f", figure), "", true, detail);
   }

@@ -7,7 +7,7 @@ public final class Median {
 
   private Median() {}
 
-  /** Returns the upper median. Needs at least one figure. */
+  /** Returns the upper median. Needs at least one value. */
   public static double of(double... figures) {
     double[] sorted = figures.clone();
     Arrays.sort(sorted);

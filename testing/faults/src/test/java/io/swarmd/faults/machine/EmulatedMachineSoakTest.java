@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The package of {@code bin/package} on Debian's own kernel, with its WireGuard and cgroup v2, and on a processor without AVX.
- * The emulated machine is the only manager, and loses its power. Commands come from the other machine, where Java is quick.
+ * The package of {@code bin/package} on Debian's own kernel, with its WireGuard and cgroup v2, and on a CPU without AVX. The
+ * emulated machine is the only manager, and loses power. Commands come from the other machine, where Java is fast.
  */
 @Tag("soak")
 @Needs({"mmdebstrap", "qemu-system-x86_64"})
@@ -50,7 +50,7 @@ class EmulatedMachineSoakTest {
   private static void startManager() {
     EMULATED.run(START);
     EMULATED.awaitSuccess("cat /root/log; grep -q 'node is ready' /root/log", SLOW);
-    // The control socket stays on its machine, so ssh brings it to the other one.
+    // The control socket is local, so ssh forwards it to the other machine.
     WORKER.run("""
         rm -f /run/swarmd.sock
         ssh -fN -i /root/key -o StrictHostKeyChecking=no -o ServerAliveInterval=60 -L /run/swarmd.sock:/run/swarmd.sock m1 \

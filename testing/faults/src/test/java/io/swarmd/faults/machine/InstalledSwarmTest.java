@@ -42,7 +42,7 @@ class InstalledSwarmTest {
   private static final Machine MANAGER = new Machine(1, Map.of("KIND", "container"));
   private static final Machine WORKER = new Machine(2, Map.of("KIND", "container"));
   private static final Machine PLAIN = new Machine(3, Map.of("KIND", "container", "WITHOUT", Machine.NO_DOCKER));
-  /** Far less than the minute between two comparisons. */
+  /** Far less than the minute between two reconciliations. */
   private static final Duration AT_ONCE = Duration.ofSeconds(20);
   private static final String RESTORED = "another program has changed this node's network";
   private static final String CONTEXT = """
@@ -88,7 +88,7 @@ class InstalledSwarmTest {
   private static Path today;
   private static boolean failed;
 
-  /** After a failure the later stages would only wait in vain. */
+  /** After a failure, the later stages would only time out. */
   @RegisterExtension
   static final TestExecutionExceptionHandler FAILURES = (_, failure) -> {
     failed = true;
@@ -139,7 +139,7 @@ class InstalledSwarmTest {
   }
 
   private static void join(Machine machine) {
-    // After 20 s the command ends, and the node goes on joining.
+    // The command exits after 20 s, and the node continues joining.
     machine.attempt("docker swarm join --token " + MANAGER.run("docker swarm join-token -q worker") + " 198.51.100.2:2377");
     machine.awaitSuccess("docker info | grep 'Swarm: active'");
   }

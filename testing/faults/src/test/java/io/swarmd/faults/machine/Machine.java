@@ -26,7 +26,7 @@ record Machine(int number, Map<String, String> settings) {
   static final String NO_DOCKER = "docker.socket docker.service containerd.service";
   static final Duration PATIENCE = Duration.ofMinutes(3);
 
-  /** Makes the disk image if there is none, and ends the machines of an earlier run. */
+  /** Creates the disk image if there is none, and stops the machines of an earlier run. */
   static void prepare() {
     assumeTrue(execute(script("possible")).succeeded(), "machines need root, loop devices and cgroup v2");
     execute(script("build")).orFail();
@@ -41,7 +41,7 @@ record Machine(int number, Map<String, String> settings) {
     return execute(command, new byte[0]);
   }
 
-  /** The limit suits the slowest command: building the image, or installing under emulation. */
+  /** The timeout suits the slowest command: building the image, or installing under emulation. */
   private static Output execute(ProcessBuilder command, byte[] input) {
     return Output.of(command, input, Duration.ofMinutes(15));
   }

@@ -39,7 +39,7 @@ final class DriverCalls {
     return followed;
   }
 
-  /** Attaching to a second node counts also when the driver refused it: another driver might not. */
+  /** Attaching to a second node is a violation even if the driver rejected it: another driver might not. */
   private void follow(Call call) {
     switch (call.method()) {
       case "ControllerPublishVolume" -> {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A fault of a node with storage, which lasts until it is mended.
+ * A fault of a storage node, which lasts until it is repaired.
  *
  * @param name for reports
  */

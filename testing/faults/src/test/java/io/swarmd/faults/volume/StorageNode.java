@@ -112,7 +112,7 @@ public final class StorageNode {
     startSwarmd(List.of());
   }
 
-  /** What is mounted of the driver's volumes. */
+  /** The driver's mounted volumes. */
   public List<String> mounted() {
     return machine.run("cat", "/proc/1/mountinfo").orFail().lines()
         .filter(line -> line.contains(store.volume("").getParent().getFileName() + "/id-")).toList();

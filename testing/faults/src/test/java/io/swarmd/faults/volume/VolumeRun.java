@@ -129,7 +129,7 @@ public final class VolumeRun implements AutoCloseable {
         return true;
       } catch (StatusRuntimeException refused) {
         refusals.add(refused.getMessage());
-        // What a call did whose answer was lost.
+        // The effect of an earlier call whose response was lost.
         return refused.getStatus().getCode() == Code.ALREADY_EXISTS || refused.getStatus().getCode() == Code.NOT_FOUND;
       }
     })) {
@@ -147,7 +147,7 @@ public final class VolumeRun implements AutoCloseable {
     return control("list volumes", control -> control.listVolumes(ListVolumesRequest.getDefaultInstance()).getVolumesList());
   }
 
-  /** Has a node get no tasks, or get them again. */
+  /** Drains or reactivates a node. */
   public void drain(StorageNode node, boolean drained) {
     control("drain " + node.name(), control -> {
       Node found = control.listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
@@ -194,7 +194,7 @@ public final class VolumeRun implements AutoCloseable {
             + volume.getPublishStatusList().toString().replaceAll("\\s+", " "))).collect(Collectors.joining("\n"));
   }
 
-  /** Everything that was wrong so far. */
+  /** All violations so far. */
   public List<String> violations() throws IOException {
     List<String> wrong = new ArrayList<>(DriverCalls.of(store.calls()).violations());
     for (VolumeUser user : users) {

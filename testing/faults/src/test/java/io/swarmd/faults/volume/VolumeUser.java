@@ -98,7 +98,7 @@ record VolumeUser(String service, String volume, int replicas, boolean writes, P
     return directory.resolve(service + ".looks");
   }
 
-  /** The file with what tasks found wrong. */
+  /** The file in which tasks report errors. */
   static Path complaints(Path directory) {
     return directory.resolve("complaints");
   }
@@ -114,9 +114,9 @@ record VolumeUser(String service, String volume, int replicas, boolean writes, P
   }
 
   /**
-   * What is wrong with the lines that were written.
+   * The violations in the written lines.
    *
-   * @param content the folder that the CSI plugin has for the volume
+   * @param content the CSI plugin's directory for the volume
    */
   List<String> violations(Path content) throws IOException {
     List<String> acknowledged = lines(acknowledged());

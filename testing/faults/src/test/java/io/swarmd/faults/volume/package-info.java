@@ -1,2 +1,2 @@
-/** Nodes with a CSI plugin, services that use its volumes, and what must hold of both. */
+/** Nodes with a CSI plugin, services that use its volumes, and their invariants. */
 package io.swarmd.faults.volume;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Deploys the stacks that people use to look after their swarm, as published by their makers. Each of them must work. */
+/** Deploys the stacks of popular swarm management tools, as published by their authors. Each must work. */
 @Timeout(600)
 class CommunityProgramsTest {
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Programs that mount Docker's socket to look after a swarm. They make the same calls as widely used ones. */
+/** Management tools that mount Docker's socket. They make the same calls as widely used ones. */
 @Timeout(400)
 @ExtendWith(SharedShop.class)
 @ResourceLock(SharedShop.LOCK)

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Old images go from two Docker Engines and Podman, whose small disks really fill (docs/reference/dispatch/images.md, 13.6). */
+/**
+ * Old images are pruned from two Docker Engines and Podman, whose small disks really fill (docs/reference/dispatch/images.md,
+ * 13.6).
+ */
 @Tag("soak")
 @Needs({Tools.ROOT, "podman", "dockerd", "docker", "containerd", "ip", "nsenter", "unshare", "bash"})
 @Timeout(900)

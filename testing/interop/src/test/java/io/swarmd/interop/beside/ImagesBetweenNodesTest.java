@@ -58,7 +58,7 @@ class ImagesBetweenNodesTest {
     engine.docker("rm", "building").orFail();
   }
 
-  /** What the containers of a service were built as, on all machines. */
+  /** The builds that a service's containers run, on all machines. */
   private static Set<String> running(String service) {
     return machines.nodes().stream().map(engines::of).flatMap(engine -> engine.containers(service).stream()
         .map(container -> engine.in(container, "cat /built").text().strip())).collect(Collectors.toSet());
@@ -131,7 +131,7 @@ class ImagesBetweenNodesTest {
     assertThat(machines.swarm().service("idle").orElseThrow().getResolvedImage().getId()).isNotEmpty().isNotEqualTo(first);
   }
 
-  /** The files of a stack travel too, so these machines serve for that as well. */
+  /** Stack files are copied to nodes too, so this test reuses these machines. */
   @Test
   void filesBesideAComposeFileReachEveryNodeAndComeBackWithTheirVersion(@TempDir Path folder) throws IOException {
     Path script = Files.createDirectories(folder.resolve("conf/bin")).resolve("greet");
@@ -169,7 +169,7 @@ class ImagesBetweenNodesTest {
     });
   }
 
-  /** Volumes take the same way between nodes as images, so these machines serve for both. */
+  /** Volumes are copied between nodes like images, so this test reuses these machines. */
   @Test
   @Tag("soak")
   @Tag("looks-after-itself-38")
@@ -207,7 +207,9 @@ class ImagesBetweenNodesTest {
     }
   }
 
-  /** The volume goes between two workers: first with the target killed, then back with the source killed, then undisturbed. */
+  /**
+   * The volume moves between two workers: first with the target killed, then back with the source killed, then without faults.
+   */
   @Test
   @Tag("soak")
   @Tag("looks-after-itself-39")

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** One worker has an image, and the other gets it: from that one itself if it can, else through the manager. */
+/** One worker fetches an image from another: directly if possible, otherwise through the manager. */
 @Timeout(600)
 @ExtendWith(SharedEngines.class)
 @ResourceLock(SharedEngines.LOCK)

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The manager m1 has the door. Tasks are containers on m2, and processes on m1 and m3. The client has Pebble as the CA, and a
- * name server by which every name leads to m2.
+ * The manager m1 runs the proxy. Tasks are containers on m2, and processes on m1 and m3. The client runs Pebble as the CA, and a
+ * DNS server that resolves every name to m2.
  */
 final class RoutedSwarm implements AutoCloseable {
 

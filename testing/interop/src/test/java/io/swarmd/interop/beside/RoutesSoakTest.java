@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Routes to processes while tasks, doors, daemons and machines come and go. Each test has names of its own. */
+/** Routes to processes while tasks, proxies, daemons and machines come and go. Each test has names of its own. */
 @Tag("soak")
 @Timeout(600)
 @Needs({Tools.ROOT, "dockerd", "haproxy", "pebble", "curl", "openssl"})
@@ -219,7 +219,7 @@ class RoutesSoakTest {
     }
   }
 
-  /** Gives two tasks routes to each other by the door, and calls one from the other. */
+  /** Gives two tasks routes to each other by the proxy, and calls one from the other. */
   private static boolean passesTheDoor() {
     Task other = swarm.swarm().running("other").getFirst();
     Task calm = swarm.swarm().running("calm").getFirst();

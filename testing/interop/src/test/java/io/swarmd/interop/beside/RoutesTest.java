@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Routes to containers, with HAProxy as the door and Pebble as the CA. */
+/** Routes to containers, with HAProxy as the proxy and Pebble as the CA. */
 @Timeout(600)
 @Needs({Tools.ROOT, "dockerd", "haproxy", "pebble", "curl", "openssl"})
 @Execution(ExecutionMode.SAME_THREAD)
@@ -62,7 +62,7 @@ class RoutesTest {
     }
     assertThat(swarm.get("http://" + SHOP + "/a?b", "-i")).contains("location: https://" + SHOP + "/a?b").endsWith("=308");
     assertThat(Files.readString(swarm.file("pebble.log"))).containsOnlyOnce("Issued certificate").doesNotContain(".test");
-    // Until its next report, a door may know only of a connection that a starting task refused.
+    // Until its next report, a proxy may know only of a connection that a starting task refused.
     await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(swarm.ctl("route ls")).doesNotContain("problem"));
   }
 
@@ -117,7 +117,7 @@ class RoutesTest {
     assertThat(swarm.swarm().running("swarmd-door").getFirst().getId()).isEqualTo(door);
   }
 
-  /** The door is the only task of m1, and joined the network after its start. */
+  /** The proxy is the only task of m1, and joined the network after its start. */
   @Test
   void networkCheckTestsFromAndToTheDoor() {
     assertThat(swarm.ctl("network check front")).containsPattern("m1 +m2 .* ok").containsPattern("m2 +m1 .* ok")

@@ -34,7 +34,7 @@ final class StoreConnection implements AutoCloseable {
     }
   }
 
-  /** Returns the store's answer, or the error. */
+  /** Returns the store's response, or the error. */
   String ask(String line) {
     try {
       caller.outputWriter().write(line + "\n");

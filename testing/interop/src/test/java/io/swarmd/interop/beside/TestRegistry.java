@@ -29,7 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An image registry on a test machine, with plain HTTP. It notes who fetched layers, and can refuse. */
+/** A plain HTTP image registry on a test machine. It records which clients fetched layers, and can reject requests. */
 final class TestRegistry {
 
   private static final int PORT = 5000;
@@ -55,17 +55,17 @@ final class TestRegistry {
     return new TestRegistry(directory, address + ":" + PORT);
   }
 
-  /** Its name in those of images. */
+  /** The registry part of image names. */
   String name() {
     return address;
   }
 
-  /** From now on only this user gets in; all do if it is empty. */
+  /** Restricts access to this user; empty allows everyone. */
   void require(String user, String password) {
     write("login", user.isEmpty() ? "" : user + ":" + password);
   }
 
-  /** Refuses everything with this HTTP status; 0 for nothing. */
+  /** Rejects all requests with this HTTP status; 0 to stop. */
   void refuse(int status) {
     write("refusal", Integer.toString(status));
   }
@@ -169,7 +169,7 @@ final class TestRegistry {
       }
     }
 
-    /** Engines also fetch the settings of an image, to tell its platform. */
+    /** Engines also fetch an image's config, to determine its platform. */
     private static boolean isLayer(Path blob) throws IOException {
       try (InputStream content = Files.newInputStream(blob)) {
         return content.read() != '{';

@@ -37,7 +37,7 @@ class VolumeBackupsSoakTest {
 
   private static final Duration LONG = Duration.ofMinutes(6);
   private static final String BIN = "/usr/lib/postgresql/15/bin";
-  /** The tasks take PostgreSQL from this machine. Owners are set only for a new database, so a restore has to bring them. */
+  /** The tasks use this machine's PostgreSQL. File owners are set only for a new database, so a restore must preserve them. */
   private static final String FILE = """
       x-task: &task
         image: IMAGE
@@ -134,7 +134,7 @@ class VolumeBackupsSoakTest {
     assertThat(swarmctl("volume", "ls", "--local").orFail()).containsPattern("shop_dump .* the backup failed");
   }
 
-  /** Returns the rows that the backup has at least. */
+  /** Returns the minimum number of rows in the backup. */
   private long backupOutlivesTheLeader() {
     swarmctl("volume", "backup", "shop_db").orFail();
     List<String> before = backups("shop_db");
@@ -174,7 +174,7 @@ class VolumeBackupsSoakTest {
 
   private void requireSoundDatabase(long rows) {
     awaitRowsAbove(0);
-    // The load goes on, so only the rows from before this start count.
+    // The load continues, so only rows from before this start count.
     assertThat(Long.parseLong(sql("select count(*) from pgbench_history where mtime < pg_postmaster_start_time()")))
         .isGreaterThanOrEqualTo(rows);
     assertThat(sql("select (select sum(abalance) from pgbench_accounts) = (select sum(delta) from pgbench_history),"
@@ -228,7 +228,7 @@ class VolumeBackupsSoakTest {
     assumeThat(Path.of(BIN, "pg_amcheck")).exists();
     engines = new Engines(_ -> List.of("dockerd"));
     machines = MachineSwarm.start(3, 4, engines);
-    // Otherwise the home may lead, and hand the lead to the node with the folder, which is then killed.
+    // Otherwise the home may be the leader and transfer leadership to the node with the directory, which is then killed.
     String first = machines.leader().machine().name();
     swarmctl("node", "pause", first).orFail();
     deploy(NEVER, "stop").orFail();

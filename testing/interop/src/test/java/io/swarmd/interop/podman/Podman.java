@@ -78,13 +78,13 @@ public final class Podman {
     return command;
   }
 
-  /** Starts the service, which containers do not need to go on. */
+  /** Starts the service. Containers keep running without it. */
   void start() {
     service = machine.daemon(directory.resolve("log"), command("system", "service", "--time=0", "unix://" + SOCKET));
     awaitAnswer();
   }
 
-  /** Has systemd's program listen in place of the service, start it for a caller, and start it again after it has ended. */
+  /** Uses systemd's socket activation, which starts the service on demand, and again after it has exited. */
   void startOnDemand(int idleSeconds) {
     machine.run("rm", "-f", SOCKET).orFail();
     List<String> command = new ArrayList<>(List.of("bash", "-c", "while :; do systemd-socket-activate -l " + SOCKET

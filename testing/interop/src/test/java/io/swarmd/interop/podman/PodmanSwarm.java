@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A swarm whose machines run containers by different engines: {@link #FOUND} and {@link #LINKED} by Podman, {@link #DOCKER} by a
- * Docker Engine, and {@link #PLAIN} by none. Only the Docker Engine is told to {@code swarmd}.
+ * A swarm with different container engines: Podman on {@link #FOUND} and {@link #LINKED}, a Docker Engine on {@link #DOCKER}, and
+ * none on {@link #PLAIN}. Only the Docker Engine is configured explicitly in {@code swarmd}.
  */
 final class PodmanSwarm implements AutoCloseable {
 
@@ -126,7 +126,7 @@ final class PodmanSwarm implements AutoCloseable {
         : engines.get(node).in(engines.get(node).container(service).orElseThrow(), line);
   }
 
-  /** What a client outside the swarm reads at a port of a node. */
+  /** The response that an external client gets from a node's port. */
   Output ask(String node, int port) {
     return machines.client().run("timeout", "5", "bash", "-c", "exec 3<> /dev/tcp/" + address(node) + "/" + port + " && cat <&3");
   }
@@ -136,7 +136,7 @@ final class PodmanSwarm implements AutoCloseable {
         && ask(node, port).succeeded());
   }
 
-  /** How often a client outside the swarm got no answer while something was done. */
+  /** The number of failed external requests during an action. */
   int failuresDuring(String node, int port, Runnable work) {
     Path answers = machines.folder().resolve("answers-" + port);
     var client = machines.client().daemon(answers, List.of("bash", "-c", """

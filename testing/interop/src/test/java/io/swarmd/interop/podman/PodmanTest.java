@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What users do with services whose containers are run by Podman (docs/docker/podman.md). */
+/** User scenarios for services that run on Podman (docs/docker/podman.md). */
 @Needs({Tools.ROOT, "podman", "dockerd", "docker", "containerd", "ip", "nsenter", "unshare", "bash"})
 @Timeout(600)
 class PodmanTest {

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Tries on a node what the table in {@code docs/docker/podman.md} says. */
+/** Verifies the feature table of {@code docs/docker/podman.md} on a node. */
 final class Possibilities {
 
   private static final String NETWORK = "everywhere";

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Blue-green updates and canaries of processes behind a published port, while a client asks without a pause. */
+/** Blue-green updates and canaries of processes behind a published port, under continuous requests. */
 @Timeout(400)
 class CarefulUpdatesTest {
 
@@ -71,7 +71,7 @@ class CarefulUpdatesTest {
         .until(() -> answers().stream().skip(before).filter(version::equals).count() >= ENOUGH);
   }
 
-  /** The answers over new connections, without repetitions. */
+  /** The responses on new connections, without repetitions. */
   private List<String> turns() throws IOException {
     List<String> turns = new ArrayList<>();
     answers().stream().filter(answer -> !answer.startsWith("open"))

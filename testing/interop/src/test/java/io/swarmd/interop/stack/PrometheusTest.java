@@ -72,7 +72,7 @@ class PrometheusTest {
     awaitValue(machine, "count(swarm_node_info)", "3");
     awaitValue(machine, "swarm_service_tasks_running{service=\"web\"}", "2");
     awaitValue(machine, "swarm_service_tasks_wanted{service=\"web\"}", "2");
-    // As dashboards for cAdvisor ask.
+    // The same query as in cAdvisor dashboards.
     String service = "container_label_com_docker_swarm_service_name";
     awaitValue(machine, "count(rate(container_cpu_usage_seconds_total{image!=\"\"," + service + "=\"web\"}[1m]))", "2");
     awaitValue(machine, "count(sum by (" + service + ") (container_memory_usage_bytes{name=~\".+\"}) > 0)", "1");

@@ -19,7 +19,7 @@ class SitesTest {
 
   private static final int VXLAN = 4789;
 
-  /** Asks a service for the names of all its hosts, by its name. */
+  /** Calls a service by name to collect the names of all its hosts. */
   private static final String READER = """
       import socket, time
       while True:
@@ -32,7 +32,7 @@ class SitesTest {
           time.sleep(0.2)
       """;
 
-  /** All networks are encrypted here, also the one for published ports. As in Docker, the value of the option does not count. */
+  /** All networks are encrypted here, including ingress. As in Docker, the option's value is ignored. */
   @Test
   @Tag("encrypted-networks-1")
   @Tag("encrypted-networks-3")

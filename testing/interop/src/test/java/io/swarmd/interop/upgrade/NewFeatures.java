@@ -14,15 +14,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Asks for everything that the first release does not have. A release that adds a feature adds it here. */
+/** Requests every feature that the first release lacks. A release that adds a feature adds it here. */
 final class NewFeatures {
 
   private static final String TASK = " --image host --args sleep,10000 --stop-grace-period 1s";
 
-  /** @param command of swarmctl, in which ROUND stands for a number, and FOLDER for a folder */
+  /** @param command of swarmctl, in which ROUND stands for a number, and FOLDER for a directory */
   private record Feature(Release since, String command) {}
 
-  /** Managers of every release accept these. Some make a leader of today write fields that older ones lack. */
+  /** Managers of every release accept these. Some make a current leader write fields that older ones lack. */
   private static final List<String> ALWAYS = List.of(
       "config create settingROUND --file FOLDER/old",
       "secret create wordROUND --file FOLDER/old",
@@ -78,7 +78,7 @@ final class NewFeatures {
   NewFeatures(Path folder) throws IOException {
     this.folder = folder;
     Files.writeString(folder.resolve("url"), "http://127.0.0.1:1/");
-    // No task uses the secret, so the driver is never asked.
+    // No task uses the secret, so the driver is never called.
     Files.writeString(folder.resolve("vault.sock"), "");
     Files.writeString(folder.resolve("old"), "old");
     Files.writeString(folder.resolve("new"), "new");
@@ -87,7 +87,7 @@ final class NewFeatures {
   }
 
   /**
-   * Asks for all of them, under new names.
+   * Requests all features, under new names.
    *
    * @param oldest the release of m1, which is upgraded last
    */
@@ -108,7 +108,7 @@ final class NewFeatures {
     }
   }
 
-  /** The routes, volume homes and restore key are still there, whichever release the leader had that stored them. */
+  /** The routes, volume homes and restore key still exist, whichever release stored them. */
   void assertAllRoundsAreKept(Swarm swarm) {
     String routes = run(swarm, "route ls").orFail();
     String volumes = run(swarm, "volume ls").orFail();
@@ -120,7 +120,7 @@ final class NewFeatures {
     });
   }
 
-  /** Empty for a command that needs what the one before it has made. */
+  /** Empty for a command that depends on the previous one's result. */
   private static Optional<String> firstStep(String command) {
     return Optional.of(command).filter(_ -> !command.matches("(service (run|update)|access off|webhook rm).*"));
   }

@@ -45,8 +45,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Three managers and two workers go from a release to this version by docs/operate/upgrade.md. Each side leads in turn while
- * every feature is asked for, one client calls a service, and another writes to the managers.
+ * Upgrades three managers and two workers from a release to this version, following docs/operate/upgrade.md. Each version leads
+ * in turn while every feature is requested, one client calls a service, and another writes to the managers.
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class UpgradeTest {
@@ -155,7 +155,7 @@ class UpgradeTest {
         .untilAsserted(() -> assertThat(nodes.get("m1").socket()).as(() -> logOf("m1")).exists());
     swarm("m1").awaitReady("m1");
     swarm("m1").swarmctl().shows("cluster", "update", "default", "--heartbeatperiod", HEARTBEAT);
-    // One at a time: on a busy machine, a manager of a release did not get in while three other nodes started.
+    // One at a time: on a busy machine, a released manager failed to join while three other nodes started.
     for (String name : MANAGERS.subList(1, MANAGERS.size())) {
       join(name, swarm("m1").tokens().getManager());
       await(name + " is a manager").atMost(Swarm.PATIENCE).ignoreException(StatusRuntimeException.class).untilAsserted(() ->

@@ -1,2 +1,2 @@
-/** Swarms go from each release to this version, with the real programs of both. */
+/** Upgrades from each release to this version, with the real programs of both. */
 package io.swarmd.interop.upgrade;

@@ -27,7 +27,7 @@ final class AttachedContainer implements TaskConnection {
   private static final JsonMapper JSON = new JsonMapper();
   private static final Pattern NO_PROGRAM = Pattern.compile("executable file.*not found|exec: .*no such file or directory");
   private static final Pattern NOT_EXECUTABLE = Pattern.compile("exec: .*(permission denied|is a directory)");
-  /** Bytes that wait for the client before the command has to wait, too. */
+  /** Bytes buffered for the client before the command blocks. */
   private static final int AHEAD = 256 << 10;
   /** Far more than an Engine and its pipes hold. */
   private static final int AHEAD_AFTER_END = 16 << 20;
@@ -38,7 +38,7 @@ final class AttachedContainer implements TaskConnection {
   private final Engine engine;
   private final InspectContainerResponse container;
   private final SocketConnection connection;
-  /** An empty one is the end. */
+  /** An empty element marks the end of output. */
   private final BlockingQueue<Optional<Part>> parts = new LinkedBlockingQueue<>();
   private final Semaphore room = new Semaphore(AHEAD);
   private volatile boolean closed;
@@ -51,7 +51,7 @@ final class AttachedContainer implements TaskConnection {
     this.connection = connection;
   }
 
-  /** Starts the container. Engines say only in words that its command cannot be run. */
+  /** Starts the container. Engines report an unrunnable command only in the error text. */
   static void start(Runnable start) {
     try {
       start.run();
@@ -72,7 +72,7 @@ final class AttachedContainer implements TaskConnection {
     connection.write(bytes);
   }
 
-  /** On a terminal the Engine would end the output, too. */
+  /** With a TTY, the Engine would close the output too. */
   @Override
   public void endInput() throws IOException {
     if (!hasTerminal()) {
@@ -116,7 +116,7 @@ final class AttachedContainer implements TaskConnection {
     connection.close();
   }
 
-  /** An Engine drops what is unread two seconds after the command's end. So that is read at once, however slow the client. */
+  /** The Engine drops unread output two seconds after the command exits, so it is drained at once, however slow the client. */
   private final class ReadAhead implements Listener {
     private boolean hasEnded;
 
@@ -163,7 +163,7 @@ final class AttachedContainer implements TaskConnection {
       parts.add(Optional.of(part));
     }
 
-    /** The Engine itself would answer only after those two seconds. */
+    /** The Engine itself would respond only after those two seconds. */
     private boolean runs() {
       Long pid = container.getState().getPidLong();
       return !engine.isOnThisMachine() || (pid != null && pid > 0 && ProcessHandle.of(pid).isPresent());

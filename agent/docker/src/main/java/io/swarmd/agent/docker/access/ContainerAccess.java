@@ -61,9 +61,9 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
   }
 
   /**
-   * Sends the body of a call that turns its connection into the streams of a command. Closes the connection if that fails.
+   * Sends the body of a request that hijacks its connection for a command's streams. Closes the connection on failure.
    *
-   * @param what completes "the Engine does not"
+   * @param what the action, for the error message
    */
   private static TaskConnection takeOver(SocketConnection connection, byte[] body, String what, TaskCommand asked,
       Supplier<TaskConnection> command) throws IOException {
@@ -112,7 +112,7 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
     return new SocketConnection(EngineSocket.begin(engine.address(), call.toBuilder().setTarget(target).build()));
   }
 
-  /** Splits a stream that contains both outputs in frames. */
+  /** Demultiplexes a framed stdout and stderr stream. */
   static void frames(SocketConnection connection, TaskConnection.Listener listener) throws IOException {
     DataInputStream input = new DataInputStream(Channels.newInputStream(connection.socket()));
     byte[] part = new byte[PART_BYTES];
@@ -297,7 +297,7 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
   /** Makes one Engine call on its own connection, which may be upgraded from HTTP to another protocol. */
   private static final class EngineSocket {
 
-    /** Headers that concern the connection and not the call; they are set anew here. */
+    /** Hop-by-hop headers, which are replaced here. */
     private static final Set<String> OF_CONNECTION =
         Set.of("host", "connection", "upgrade", "keep-alive", "proxy-connection", "te", "trailer", "expect");
     private static final int MAX_HEAD_BYTES = 64 << 10;

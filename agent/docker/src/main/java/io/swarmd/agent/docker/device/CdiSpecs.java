@@ -37,7 +37,7 @@ final class CdiSpecs {
 
   private Map<File, Parsed> known = Map.of();
 
-  /** The devices by their full names. Of two with one name, that of the later folder counts. */
+  /** The devices by qualified name. On a name conflict, the later directory wins. */
   synchronized Map<String, Device> in(List<Path> folders) {
     Map<File, Parsed> now = new HashMap<>();
     Map<String, Device> devices = new TreeMap<>();

@@ -43,23 +43,23 @@ public final class EngineDevices {
     this(DeviceFiles.DEV, List.of(Path.of("/etc/cdi"), Path.of("/var/run/cdi")), DeviceFiles.areOfTheMachine());
   }
 
-  /** @param seesMachine false in a container, where a file that is not found may be there for the Engine */
+  /** @param seesMachine false inside a container, where the Engine may see files that this process cannot */
   EngineDevices(Path dev, List<Path> podmanFolders, boolean seesMachine) {
     this.dev = dev;
     this.podmanFolders = podmanFolders;
     this.seesMachine = seesMachine;
   }
 
-  /** What was found last. */
+  /** The result of the last discovery. */
   public NodeDevices found() {
     return found;
   }
 
   /**
-   * Looks for devices and adds them to the description.
+   * Discovers devices and adds them to the description.
    *
-   * @param info the Engine's answer to {@code /info}
-   * @param podman the version of Podman; empty for other Engines
+   * @param info the Engine's {@code /info} response
+   * @param podman the Podman version; empty for other Engines
    * @param isLocal whether the Engine is on this machine
    */
   public synchronized NodeDescription addTo(NodeDescription node, JsonNode info, String podman, boolean isLocal) {
@@ -75,7 +75,7 @@ public final class EngineDevices {
     } else {
       cdi = Optional.of(isLocal ? inFolders(info, podman) : List.<String>of()).filter(names -> isSure || !names.isEmpty());
     }
-    // NVIDIA's hook makes the files of a GPU when a container asks for it.
+    // NVIDIA's hook creates a GPU's device files when a container requests it.
     List<String> ofGpus = !isLocal ? files : Stream.concat(DeviceFiles.withoutOtherGraphics(files, dev.getParent()).stream(),
         DeviceFiles.ofNvidiaDriver(dev.getParent()).stream()).distinct().toList();
     List<Gpu> gpus = gpus(cdi.orElse(List.of()), ofGpus, !podman.isEmpty());
@@ -88,7 +88,7 @@ public final class EngineDevices {
     return described.build();
   }
 
-  /** Drivers' files count for a vendor without CDI names. Podman has NVIDIA's GPUs by CDI alone. */
+  /** Uses device files for vendors without CDI names. Podman supports NVIDIA GPUs only through CDI. */
   private static List<Gpu> gpus(List<String> cdi, List<String> files, boolean isPodman) {
     List<Gpu> named = NodeDevices.gpusAmong(cdi);
     return Stream.concat(named.stream(), NodeDevices.gpusOfDrivers(files).stream()

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the description of an Engine. After a reboot, an Engine may accept connections long before it answers, so the first
- * answer is waited for without a limit. Later answers must come in time.
+ * Reads an Engine's description. After a reboot, an Engine may accept connections long before it responds, so only the first
+ * request has no timeout.
  */
 public final class EngineInfo implements AutoCloseable {
 
@@ -51,7 +51,7 @@ public final class EngineInfo implements AutoCloseable {
    */
   private record Answers(String podman, Info info) {}
 
-  /** Starts to wait for the first answer. */
+  /** Starts waiting for the first response. */
   public EngineInfo(Engine engine, Executor threads) {
     this.engine = engine;
     this.threads = threads;
@@ -70,11 +70,11 @@ public final class EngineInfo implements AutoCloseable {
 
   static void requirePresence(Engine engine, Duration silence) {
     CompletableFuture<Void> sign = ping(engine);
-    // An Engine that is starting accepts connections and answers later. Without a listener the ping fails, however slowly.
+    // A starting Engine accepts connections and responds later. Without a listener, the ping eventually fails.
     await(listens(engine.address()) ? sign.completeOnTimeout(null, silence.toMillis(), TimeUnit.MILLISECONDS) : sign);
   }
 
-  /** The same, but silence does not count as an Engine. */
+  /** Like {@link #requirePresence}, but a timeout is a failure. */
   public static void requirePing(Engine engine) {
     await(ping(engine).orTimeout(1, TimeUnit.MINUTES));
   }
@@ -108,8 +108,8 @@ public final class EngineInfo implements AutoCloseable {
   }
 
   /**
-   * Whether this is Podman, which speaks Docker's API but has no network plugins and leaves health checks to systemd. One that
-   * does not answer in time is recognized by the path of its socket.
+   * Whether this is Podman, which implements Docker's API but has no network plugins and leaves health checks to systemd. On
+   * timeout, the socket path decides.
    */
   public static boolean isPodman(Engine engine) {
     return CompletableFuture.supplyAsync(
@@ -146,8 +146,8 @@ public final class EngineInfo implements AutoCloseable {
   }
 
   /**
-   * Podman may take many seconds to describe itself, as it asks the package manager about its programs. While it is the same, it
-   * is asked only once.
+   * Podman's info call can take many seconds because it queries the package manager, so the result is cached while Podman is
+   * unchanged.
    */
   private NodeDescription describe() {
     String podman = engine.ping().getOrDefault(PODMAN_VERSION, "");
@@ -156,7 +156,7 @@ public final class EngineInfo implements AutoCloseable {
       last = new Answers(podman, engine.ask(client -> client.infoCmd().exec()));
       answers = last;
     }
-    // The library has no members for devices.
+    // The client library has no device fields.
     return devices.addTo(EngineDescription.of(engine, last.info(), space), JSON.valueToTree(last.info().getRawValues()), podman,
         engine.isOnThisMachine());
   }
@@ -166,7 +166,7 @@ public final class EngineInfo implements AutoCloseable {
     return devices;
   }
 
-  /** Asks for the current description. Fails if an Engine that answered before does not answer in time. */
+  /** Queries the current description. Fails if an Engine that responded before times out. */
   public CompletableFuture<NodeDescription> ask() {
     if (!first.isDone()) {
       return first.copy();
@@ -181,7 +181,7 @@ public final class EngineInfo implements AutoCloseable {
         });
   }
 
-  /** Stops waiting for the first answer. */
+  /** Stops waiting for the first response. */
   @Override
   public void close() {
     closed = true;

@@ -8,7 +8,7 @@ public final class RequestJson {
 
   private RequestJson() {}
 
-  /** The list in a field. It is made if the field is absent or null. */
+  /** Returns the field's array, creating it if absent or null. */
   public static ArrayNode list(ObjectNode object, String field) {
     return object.get(field) instanceof ArrayNode present ? present : object.putArray(field);
   }

@@ -43,7 +43,7 @@ public final class Download extends AnswerStream<PullResponseItem> {
     end.cancel(false);
   }
 
-  /** Ends the pull; {@link #run} throws the reason. */
+  /** Aborts the pull; {@link #run} throws the reason. */
   void fail(RuntimeException reason) {
     end.completeExceptionally(reason);
   }

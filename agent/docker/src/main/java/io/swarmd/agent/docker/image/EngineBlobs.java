@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 final class EngineBlobs implements ReceivedImage.LocalBlobs {
 
-  /** Having the Engine save an image costs more than sending less than this. */
+  /** Below this size, a transfer is cheaper than having the Engine save an image. */
   private static final long WORTH_BYTES = 1 << 20;
 
   private final EngineImages images;
@@ -33,7 +33,7 @@ final class EngineBlobs implements ReceivedImage.LocalBlobs {
     return id == null ? Optional.empty() : images.saved().get(id).open(blob.digest(), offset);
   }
 
-  /** The ids of images by the digests of their layers, as they were when this was asked first. */
+  /** Image ids by layer digest, cached on the first call. */
   private synchronized Map<String, String> layers() {
     if (imagesByLayer.isEmpty()) {
       Map<String, String> found = new HashMap<>();

@@ -31,7 +31,7 @@ import java.util.stream.StreamSupport;
  */
 final class EngineImages {
 
-  /** Engines take a name such as {@code db} for the beginning of an id, and anybody can make an image with such an id. */
+  /** Engines treat a name such as {@code db} as an id prefix, and anyone can craft an image with such an id. */
   private static final Pattern LIKE_AN_ID = Pattern.compile("[0-9a-f]{1,11}");
   private static final String NO_SPACE = "no space left on device";
   private static final long PODMAN_NEEDS_BYTES = 1 << 20;
@@ -44,7 +44,7 @@ final class EngineImages {
     this.saved = saved;
   }
 
-  /** What the Engine says of an image; empty if it does not know the name. */
+  /** Inspects an image; empty if the name is unknown. */
   Optional<JsonNode> inspect(String name) {
     try {
       return Optional.of(engine.json("/images/" + name + "/json"));
@@ -56,7 +56,7 @@ final class EngineImages {
     }
   }
 
-  /** Finds an image by an id, a name with a tag, or a digest, which then counts alone. */
+  /** Finds an image by id, tag or digest. A digest overrides the rest of the reference. */
   Optional<JsonNode> find(String reference) {
     String digest = reference.substring(reference.indexOf('@') + 1);
     Optional<JsonNode> named = inspect(LIKE_AN_ID.matcher(reference).matches() ? reference + ":latest" : reference);
@@ -75,7 +75,7 @@ final class EngineImages {
     return image;
   }
 
-  /** The image with this manifest, under whatever name. Engines take the digest of the manifest or of the settings as its id. */
+  /** The image with this manifest, under any name. Engines use the manifest or config digest as its id. */
   Optional<String> idOf(Manifest manifest) {
     return Stream.of(saved.id(manifest.digest()), Optional.of(manifest.settings()), Optional.of(manifest.digest()))
         .flatMap(Optional::stream).filter(Blob::isDigest).flatMap(id -> inspect(id).stream()).map(EngineImages::id).findFirst();
@@ -90,7 +90,7 @@ final class EngineImages {
     return image.path("Id").asText();
   }
 
-  /** By which registries know an image, as {@code NAME@DIGEST}. */
+  /** The image's registry references, as {@code NAME@DIGEST}. */
   Set<String> registryNames(JsonNode image) {
     Set<String> names = new TreeSet<>(saved.registryNames().of(id(image)));
     image.path("RepoDigests").forEach(name -> names.add(name.asText()));
@@ -98,7 +98,7 @@ final class EngineImages {
     return names;
   }
 
-  /** An image that was only given the name of another repository is not known there. An id or a digest is no name. */
+  /** False for an image that was only retagged into another repository. Ids and digests do not count as names. */
   boolean isFromRegistry(String reference, JsonNode image) {
     // The containerd image store has a digest for each name. From API 1.53 on it says whether it built or pulled the image.
     JsonNode origin = image.path("Identity");
@@ -108,8 +108,8 @@ final class EngineImages {
   }
 
   /**
-   * Says of listed images whether the Engine is sure that a registry has them. Podman and the containerd image store give digests
-   * to what they build too, and other nodes pass those on.
+   * Matches listed images that are known to be in a registry. Podman and the containerd image store also assign digests to local
+   * builds, and other nodes propagate them.
    */
   Predicate<JsonNode> inRegistry() {
     return EngineInfo.isPodman(engine) ? _ -> false : image -> image.path("RepoDigests").valueStream().map(JsonNode::asText)
@@ -123,7 +123,7 @@ final class EngineImages {
     return image.has("Descriptor") && !image.has("Identity");
   }
 
-  /** When an inspected image was built; the epoch if it does not say. */
+  /** The build time of an inspected image; the epoch if unknown. */
   static Instant created(JsonNode image) {
     try {
       return OffsetDateTime.parse(image.path("Created").asText()).toInstant();
@@ -151,7 +151,7 @@ final class EngineImages {
     return platforms.isEmpty() || platforms.valueStream().anyMatch(EngineImages::isAvailable);
   }
 
-  /** Those that the containerd image store has of an image for several platforms. */
+  /** The architectures of a multi-platform image in the containerd image store. */
   List<String> architectures(JsonNode image) {
     List<String> all = !image.has("Descriptor") ? List.of() : manifests(image).valueStream().filter(EngineImages::isAvailable)
         .map(manifest -> manifest.at("/ImageData/Platform")).filter(platform -> platform.path("os").equals(image.path("Os")))
@@ -234,7 +234,7 @@ final class EngineImages {
     }
   }
 
-  /** Gives an image a name, which another image may lose by that. */
+  /** Tags an image, possibly moving the tag from another image. */
   void name(String id, String repository, String tag) {
     engine.ask(client -> {
       client.tagImageCmd(id, repository, tag).exec();
@@ -246,13 +246,13 @@ final class EngineImages {
     return saved;
   }
 
-  /** Notes by which manifest other nodes know an image, and by which names registries do. */
+  /** Records an image's cluster manifest and registry names. */
   void remember(String id, Manifest manifest, List<String> registryNames) throws IOException {
     saved.remember(id, manifest);
     saved.registryNames().remember(id, registryNames);
   }
 
-  /** The name that an image has while the Engine pulls it from this node's own registry. */
+  /** An image's temporary name while the Engine pulls it from the loopback registry. */
   record PassingName(String registry, String digest) {
 
     private static final String REPOSITORY = "/from-another-node";

@@ -69,7 +69,7 @@ public final class ImageExchange implements AutoCloseable {
     }
   }
 
-  /** Removes names that a pull left which was cut off by the end of an earlier process. */
+  /** Removes temporary names left by pulls that a process exit interrupted. */
   public void removeRemains() {
     String own = registry().address();
     images.all().flatMap(image -> StreamSupport.stream(image.path("RepoDigests").spliterator(), false))
@@ -86,7 +86,7 @@ public final class ImageExchange implements AutoCloseable {
     return cluster.find(request);
   }
 
-  /** The id of an image that the Engine has, also if it has forgotten the digest by which the image is asked for. */
+  /** The id of a local image, even if the Engine no longer knows the requested digest. */
   public Optional<String> idHere(String reference) {
     return images.find(reference).map(EngineImages::id);
   }
@@ -99,15 +99,15 @@ public final class ImageExchange implements AutoCloseable {
   }
 
   /**
-   * Names an image for a task, and returns the name to create its container by.
+   * Tags an image for a task and returns the name for creating its container.
    *
-   * @param offered what another node said of the image; empty if this node had it already
+   * @param offered the source node's description; empty if the image was already local
    */
   public String name(String id, ImageReference wanted, Optional<ImageDescription> offered) {
     return names.give(id, wanted, offered, false);
   }
 
-  /** Like {@link #name}, for an image that has just arrived. That may take over a tag which swarmd has set. */
+  /** Like {@link #name}, for a newly received image, which may take over a tag set by swarmd. */
   public String nameArrived(String id, ImageReference wanted, Optional<ImageDescription> offered) {
     return names.give(id, wanted, offered, true);
   }
@@ -136,7 +136,7 @@ public final class ImageExchange implements AutoCloseable {
     return transfers.computeIfAbsent(digest, none -> new ReentrantLock());
   }
 
-  /** Opened once it is needed, in the Engine's network: that may be another one than this program's. */
+  /** Opened lazily in the Engine's network namespace, which may differ from this process's. */
   synchronized LoopbackRegistry registry() {
     if (registry.isEmpty()) {
       try {

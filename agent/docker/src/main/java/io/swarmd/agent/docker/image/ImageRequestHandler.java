@@ -24,11 +24,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Answers the managers' requests for local images. */
+/** Handles the managers' requests for local images. */
 final class ImageRequestHandler implements OfferedImages {
 
   private static final int BUFFER = 1 << 17;
-  /** Longer than the leader takes to answer this node. */
+  /** Longer than the leader's response time. */
   private static final Duration BEGINS_WITHIN = Duration.ofSeconds(30);
 
   private final EngineImages images;
@@ -77,14 +77,14 @@ final class ImageRequestHandler implements OfferedImages {
     }
   }
 
-  /** Nodes that ask the leader together hear of their sources together, so a reader may be here before this node has begun. */
+  /** The leader assigns sources to concurrent requesters at once, so a reader may arrive before this node's transfer starts. */
   private void awaitBeginning(String digest) throws IOException {
     if (received.image(digest).isEmpty() && images.find(digest).isEmpty()) {
       received.await(digest, BEGINS_WITHIN);
     }
   }
 
-  /** An image without an id if it is not here, or not complete. */
+  /** The result has no id if the image is missing or incomplete. */
   private ImageDescription describe(DescribeImageRequest request) throws IOException {
     Optional<JsonNode> found = images.find(request.getReference()).filter(images::isComplete);
     if (found.isEmpty()) {
@@ -113,7 +113,7 @@ final class ImageRequestHandler implements OfferedImages {
     return manifest.isIndex() ? image.path("Size").asLong() : manifest.blobs().stream().mapToLong(Blob::size).sum();
   }
 
-  /** Blobs that came from another node are handed on before the Engine has the image. */
+  /** Blobs from another node are forwarded before the Engine has the image. */
   private InputStream open(ReadImageRequest wanted) throws IOException {
     if (!Blob.isDigest(wanted.getImageDigest()) || wanted.getOffset() < 0) {
       throw new IllegalArgumentException("no image has the digest \"" + wanted.getImageDigest() + "\"");

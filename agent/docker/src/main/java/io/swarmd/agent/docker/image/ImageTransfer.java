@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 /** Fetches one image from other nodes. The Engine pulls it from the loopback registry, which fetches the missing blobs. */
 public final class ImageTransfer implements BlobSources {
 
-  /** The Engine gives up a layer after some failures, though the right bytes are here by then. */
+  /** The Engine abandons a layer after a few failures, even if valid data has arrived by then. */
   private static final int ATTEMPTS = 3;
 
   private final ImageExchange exchange;
@@ -43,8 +43,8 @@ public final class ImageTransfer implements BlobSources {
   private boolean pulled;
 
   /**
-   * @param name of the image, for users
-   * @param progress gets a text about what has arrived, every ten seconds at most
+   * @param name the image's display name
+   * @param progress receives a progress message at most every ten seconds
    */
   public ImageTransfer(ImageExchange exchange, String taskId, String name, ImageSource first, Consumer<String> progress) {
     this.exchange = exchange;
@@ -57,9 +57,9 @@ public final class ImageTransfer implements BlobSources {
   }
 
   /**
-   * Has the Engine get the image, unless it has it; blocks. Returns the image's id.
+   * Pulls the image unless the Engine has it; blocks. Returns the image id.
    *
-   * @throws IllegalStateException with the reason if the image did not come
+   * @throws IllegalStateException if the transfer fails
    * @throws CancellationException after {@link #cancel}
    */
   public String run() {
@@ -143,7 +143,7 @@ public final class ImageTransfer implements BlobSources {
     }
   }
 
-  /** Ends {@link #run}. Blobs that are coming are kept for a while. */
+  /** Cancels {@link #run}. In-flight blobs are kept for a while. */
   public void cancel() {
     cancelled = true;
     download.close();
@@ -173,7 +173,7 @@ public final class ImageTransfer implements BlobSources {
     }
   }
 
-  /** Ends when the task is no longer wanted. */
+  /** Fails once the task is cancelled. */
   private final class Cancellable extends FilterInputStream {
 
     Cancellable(InputStream input) {
@@ -224,7 +224,7 @@ public final class ImageTransfer implements BlobSources {
     }
   }
 
-  /** Ends the pull, which the Engine would repeat for minutes. */
+  /** Aborts the pull, which the Engine would retry for minutes. */
   @Override
   public void gaveUp(IOException reason) {
     synchronized (this) {

@@ -32,9 +32,9 @@ final class LocalNames {
   }
 
   /**
-   * Returns a name that the image has now.
+   * Returns a current name of the image.
    *
-   * @param offered what another node said of the image; empty if this node had it already
+   * @param offered the source node's description; empty if the image was already local
    * @param hasArrived whether the image is new on this node
    */
   synchronized String give(String id, ImageReference wanted, Optional<ImageDescription> offered, boolean hasArrived) {

@@ -35,8 +35,8 @@ public final class RegistryLogins {
   private RegistryLogins() {}
 
   /**
-   * Pulls with the task's logins and then with this node's, until the registry takes one. Without any, it pulls with an empty
-   * one. Throws the first refusal if all are refused.
+   * Tries the task's credentials, then this node's, until the registry accepts one. Pulls anonymously if there are none. Throws
+   * the first error if all are rejected.
    */
   public static void tryEach(ImageReference image, List<AuthConfig> ofTask, Consumer<AuthConfig> pull) {
     List<RuntimeException> refusals = new ArrayList<>();
@@ -63,7 +63,7 @@ public final class RegistryLogins {
     pull.accept(new AuthConfig());
   }
 
-  /** The registry as logins name it. */
+  /** The registry's key in stored credentials. */
   static String registry(String repository) {
     String host = ImageName.of(repository).host();
     return host.equals("docker.io") ? HUB : host;

@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 
-/** Has the Engine ask a registry for the digest of an image, with the logins that a pull would use. */
+/** Resolves an image's registry digest through the Engine, with the credentials a pull would use. */
 public final class RegistryLookup {
 
   /** Docker's switch for nodes that use a local image without asking the registry. */

@@ -9,7 +9,7 @@ final class TransferProgress {
 
   private static final int MEGABYTE = 1_000_000;
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
-  /** Most images are there before that. */
+  /** Most transfers finish sooner. */
   private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final String image;

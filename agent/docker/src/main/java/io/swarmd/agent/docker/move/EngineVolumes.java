@@ -56,7 +56,7 @@ final class EngineVolumes {
   private static final String HELPER = "swarmd-volume-copy";
   private static final String HELPER_IMAGE = "localhost/" + HELPER + ":";
   private static final Set<String> NOT_RUNNING = Set.of("created", "configured", "exited", "stopped", "dead");
-  /** An Engine with userns-remap keeps its data in a folder that is named after the ids. */
+  /** An Engine with userns-remap keeps its data in a directory that is named after the ids. */
   private static final Pattern REMAPPED_ROOT = Pattern.compile(".*/([0-9]{1,10})\\.([0-9]{1,10})/?");
 
   private final Engine engine;
@@ -83,7 +83,7 @@ final class EngineVolumes {
     }
   }
 
-  /** The pieces of an archive; one without bytes is the end. */
+  /** The chunks of an archive; an empty chunk marks the end. */
   interface Pieces {
     byte[] next() throws IOException;
   }
@@ -140,7 +140,7 @@ final class EngineVolumes {
   }
 
   /**
-   * Removes a volume, and before it the containers of the slot's ended tasks, because the Engine would refuse otherwise.
+   * Removes a volume, first removing the slot's exited task containers, which would block that.
    *
    * @throws IllegalStateException if any other container mounts it; nothing is removed then
    */
@@ -149,9 +149,9 @@ final class EngineVolumes {
   }
 
   /**
-   * The same for any volume.
+   * Removes any volume.
    *
-   * @param mayGo accepts the ended containers that may go with it
+   * @param mayGo matches the exited containers that may be removed too
    * @param what names the volume in the error
    */
   void remove(String name, Predicate<User> mayGo, String what) {
@@ -174,7 +174,7 @@ final class EngineVolumes {
     }
   }
 
-  /** Removes the helpers that an earlier process, or an Engine that went away, has left. */
+  /** Removes helpers left by an earlier process or an Engine outage. */
   void removeHelpers() {
     Set<String> ids = new TreeSet<>();
     containers("label", HELPER).forEach(helper -> ids.add(helper.labels().path(HELPER).asText()));
@@ -218,7 +218,7 @@ final class EngineVolumes {
     }
   }
 
-  /** Asks each time and never guesses: with the wrong answer, files would get other owners or not reach the volume. */
+  /** Always queries the Engine: a wrong guess would change file owners or write outside the volume. */
   private boolean isPodman() {
     return engine.json("/version").path("Components").toString().contains("Podman");
   }
@@ -241,13 +241,13 @@ final class EngineVolumes {
     return info.path("SecurityOptions").valueStream().anyMatch(option -> option.asText().startsWith("name=" + name));
   }
 
-  /** Writes the files of a volume to the stream. Returns what the disk holds, unless only the Engine sees that. */
+  /** Writes a volume's files to the stream. Returns their listing, unless only the Engine can access them. */
   Optional<VolumeListing> read(Volume volume, VolumeStream.Writer stream) throws IOException {
     JsonNode info = engine.json("/info");
     Optional<VolumeFiles> own = files(volume, info);
     if (own.isPresent()) {
       try (VolumeFiles files = own.get()) {
-        // First, as it finds an unreadable folder before anything is sent.
+        // First, as it finds an unreadable directory before anything is sent.
         VolumeListing listing = files.list();
         files.read(stream);
         return Optional.of(listing);
@@ -267,9 +267,9 @@ final class EngineVolumes {
   }
 
   /**
-   * Unpacks an archive into an empty volume, and returns once it is on the disk.
+   * Unpacks an archive into an empty volume and returns once it is on disk.
    *
-   * @param sent what the sender's disk holds; asked when the archive has ended
+   * @param sent the sender's listing; read after the archive ends
    */
   void write(Volume volume, Pieces archive, Supplier<Optional<VolumeListing>> sent) throws IOException {
     Optional<VolumeFiles> own = files(volume, engine.json("/info"));
@@ -281,7 +281,8 @@ final class EngineVolumes {
         }
       }
     } else {
-      // Docker sets the owner and mode of the volume itself only from above it. Podman would write into the container from there.
+      // Docker sets the volume root's owner and mode only when extracting from its parent. There, Podman would write into the
+      // container.
       String place = isPodman() ? "/" + DATA + "&rename=" + encoded("{\"" + DATA + "\":\".\"}") : "/";
       try (Helper helper = new Helper()) {
         put(helper.mount(volume) + "?copyUIDGID=false&path=" + place, archive);
@@ -298,7 +299,7 @@ final class EngineVolumes {
     }
   }
 
-  /** Not by the library: an Engine whose disk is full answers before it has read all, and the library loses that answer. */
+  /** Bypasses the client library, which loses the early response of an Engine whose disk is full. */
   private void put(String target, Pieces archive) throws IOException {
     try (SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(URI.create(engine.address()).getPath()))) {
       OutputStream request = Channels.newOutputStream(socket);

@@ -34,7 +34,7 @@ public final class IncomingVolumes {
   private static final Logger log = LoggerFactory.getLogger(IncomingVolumes.class);
   private static final int MEGABYTE = 1_000_000;
   private static final long FIRST_REPORT_NANOS = TimeUnit.SECONDS.toNanos(2);
-  /** Each report is a write of the managers. */
+  /** Each report causes a write on the managers. */
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
@@ -65,7 +65,7 @@ public final class IncomingVolumes {
     progress = listener;
   }
 
-  /** Takes the latest version of the task: the leader may no longer want a copy. */
+  /** Applies a task update: the leader may have cancelled the copy. */
   public void update(Task changed) {
     hasSource = !changed.getCopyFromNodeId().isEmpty();
   }
@@ -105,7 +105,7 @@ public final class IncomingVolumes {
     notBeforeNanos = now + pauseNanos + (bytes == 0 ? 0 : Math.min(now - began, REST_NANOS_MAX));
     pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
     String reason = String.valueOf(failure.getMessage());
-    // Without its cause: an agent repeats a call after a timeout or a cancellation without showing why.
+    // Omits the cause: the agent silently retries after a timeout or cancellation.
     lastFailure = Optional.of(reason.toLowerCase(Locale.ROOT).contains("no space left on device")
         && !ReasonCode.SOURCE_NODE_FAILED.isIn(reason)
         ? new TemporaryFailure("no space left on this node for volume " + name + ", after " + bytes / MEGABYTE + " MB: free some")
@@ -132,7 +132,7 @@ public final class IncomingVolumes {
         ReadVolumeRequest.newBuilder().setTaskId(task.getId()).setMount(position).build())) {
       reading = Optional.of(parts);
       requireWanted();
-      // What is here is removed only once the other node has begun to send.
+      // Local data is removed only after the source node starts sending.
       VolumeStream.Reader stream = new VolumeStream.Reader(parts);
       if (stream.begin().getAbsent() && known.filter(IncomingVolumes::hasData).isPresent()) {
         throw new IOException("node " + stream.begin().getNodeName() + " has lost it, and this node has an older copy: "
@@ -186,7 +186,7 @@ public final class IncomingVolumes {
       moves.note(partial.toBuilder().setState(begin.getAbsent() ? State.EMPTY : State.RECEIVED).build());
       log.info("volume {} came from node {}: {} bytes", volume.name(), begin.getNodeName(), bytes);
     } catch (IOException | RuntimeException failure) {
-      // The part is of no use, and may have filled the disk.
+      // The partial copy is useless and may have filled the disk.
       try {
         moves.discard(partial);
       } catch (IOException | RuntimeException left) {
@@ -212,12 +212,12 @@ public final class IncomingVolumes {
     }
   }
 
-  /** For every task: it must not get the remains of a copy that broke off. */
+  /** Called for every task, so that none mounts an interrupted copy. */
   public void beforeCreation() {
     forEachVolume(moves::discardPartial);
   }
 
-  /** For every task: its volumes must never again be taken for copies. */
+  /** Called for every task, so that its volumes are no longer treated as copies. */
   public void beforeStart() {
     forEachVolume(moves::use);
   }
@@ -238,7 +238,7 @@ public final class IncomingVolumes {
     }
   }
 
-  /** Ends a running copy, and lets no other begin. */
+  /** Cancels a running copy and prevents new ones. */
   public void cancel() {
     cancelled = true;
     reading.ifPresent(parts -> {

@@ -21,9 +21,9 @@ import java.util.regex.Pattern;
 /** Lists the Engine's volumes for a manager, and deletes those that a user removes. Calls block and are thread-safe. */
 public final class LocalVolumeCalls {
 
-  /** For all volumes of one answer. A manager waits for ten seconds. */
+  /** Shared by all volumes of one response. The manager's timeout is ten seconds. */
   private static final Duration MEASURING = Duration.ofSeconds(5);
-  /** What an Engine calls a volume that was given no name. */
+  /** The names of anonymous volumes. */
   private static final Pattern NAMELESS = Pattern.compile("[0-9a-f]{64}");
 
   private final Engine engine;

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 final class VolumeFiles implements AutoCloseable {
 
-  /** ACLs are extended attributes too, and have numbers in place of names that way. Labels of SELinux belong to the machine. */
+  /** ACLs are copied as extended attributes, which use numeric ids. SELinux labels are host-specific. */
   private static final List<String> TAR = List.of("tar", "--numeric-owner", "--xattrs", "--xattrs-include=*",
       "--xattrs-exclude=security.selinux");
   private static final String ENTRY = "%y %m %U %G %p\\001%l";
@@ -103,7 +103,7 @@ final class VolumeFiles implements AutoCloseable {
     }
   }
 
-  /** What the disk holds, found by another program than the one that copies. */
+  /** Lists the files on disk, independently of the program that copies them. */
   VolumeListing list() throws IOException {
     try (Run find = new Run(List.of("find", "."), "-type", "s", "-o", "-type", "f", "-printf", "%s " + ENTRY + "\\0", "-o",
         "-printf", ENTRY + "\\0")) {
@@ -136,7 +136,7 @@ final class VolumeFiles implements AutoCloseable {
   private final class Run implements AutoCloseable {
 
     private final Process process;
-    /** The first line of its errors; empty if it ends without one. */
+    /** The first line of stderr; empty if there is none. */
     private final CompletableFuture<String> complaint = new CompletableFuture<>();
 
     Run(List<String> program, String... arguments) throws IOException {
@@ -157,7 +157,7 @@ final class VolumeFiles implements AutoCloseable {
           complaint.complete(line);
         }
       } catch (IOException closed) {
-        // The program was ended.
+        // The process was killed.
       }
       complaint.complete("");
     }
@@ -176,7 +176,7 @@ final class VolumeFiles implements AutoCloseable {
       }
     }
 
-    /** Waits for its end, so that nothing writes into a volume that is being removed. */
+    /** Waits for exit, so that nothing writes to a volume being removed. */
     @Override
     public void close() {
       process.destroyForcibly().onExit().join();

@@ -35,7 +35,7 @@ public final class VolumeMoves implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(VolumeMoves.class);
   private static final Duration KEPT = Duration.ofDays(1);
-  /** More would only share the disk, and hold up the managers that pass them on. */
+  /** More would only compete for the disk and tie up the relaying managers. */
   private static final int SENT_AT_ONCE = 2;
   private static final int TURN_SECONDS = 60;
 
@@ -57,7 +57,7 @@ public final class VolumeMoves implements AutoCloseable {
     this(engine, KEPT);
   }
 
-  /** @param kept how long an old copy stays, from its making or the start of this process */
+  /** @param kept retention of an old copy, from its creation or the start of this process */
   public VolumeMoves(Engine engine, Duration kept) {
     this.engine = engine;
     this.volumes = new EngineVolumes(engine);
@@ -80,7 +80,7 @@ public final class VolumeMoves implements AutoCloseable {
     return records.map(any -> this::send);
   }
 
-  /** Removes the containers that copies have left which ended with an earlier process. */
+  /** Removes helper containers left by an earlier process. */
   public void removeRemains() {
     if (records.isPresent()) {
       volumes.removeHelpers();
@@ -131,7 +131,7 @@ public final class VolumeMoves implements AutoCloseable {
     return records().find(volume.name()).filter(record -> VolumeRecords.describes(record, volume));
   }
 
-  /** Writes a record, and begins the time for which its volume is kept. */
+  /** Writes a record and starts its volume's retention period. */
   void note(VolumeRecord record) throws IOException {
     records().put(record);
     deleteLater(record);
@@ -151,7 +151,7 @@ public final class VolumeMoves implements AutoCloseable {
     Optional.ofNullable(deletions.remove(name)).ifPresent(deletion -> deletion.cancel(false));
   }
 
-  /** Removes the remains of a copy that broke off, so that no task takes them for its data. */
+  /** Removes an interrupted copy, so that no task mistakes it for its data. */
   void discardPartial(String name) throws IOException {
     if (partial(name).isPresent()) {
       exclusively(name, () -> {
@@ -167,7 +167,7 @@ public final class VolumeMoves implements AutoCloseable {
     return records.flatMap(all -> all.find(name)).filter(record -> record.getState() == State.PARTIAL);
   }
 
-  /** A task is about to start with the volume: it is no copy any more, and what is being sent of it is outdated. */
+  /** Called before a task starts: the volume is no longer a copy, and outgoing transfers become stale. */
   synchronized void use(String name) throws IOException {
     if (records.isPresent()) {
       requireUnclaimed(name);
@@ -269,7 +269,7 @@ public final class VolumeMoves implements AutoCloseable {
     try {
       if (volumes.find(name).isEmpty() || (!record.getUnproven() && others().isStoredElsewhere(record.getVolume()))) {
         exclusively(name, () -> {
-          // A task may have started, or another copy may have come, while the managers answered.
+          // A task may have started, or another copy arrived, during the request to the managers.
           if (isCurrent(record)) {
             discard(record);
             log.info("this node no longer keeps an old copy of volume {}", name);

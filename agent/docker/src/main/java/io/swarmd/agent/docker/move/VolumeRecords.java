@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /** Stores the records of volume copies, one file per volume. A change is on disk when its call returns. */
 final class VolumeRecords {
 
-  /** On a volume that came in: the task that it was copied for. */
+  /** Labels a received volume with the task it was copied for. */
   static final String LABEL = KnownLabels.COPIED_FOR;
 
   private static final Logger log = LoggerFactory.getLogger(VolumeRecords.class);
@@ -70,7 +70,7 @@ final class VolumeRecords {
     try {
       DurableFile.write(file(record.getVolume().getName()), record.toByteArray(), DurableFile.PRIVATE);
     } catch (IOException failure) {
-      // The file may be there all the same. This record describes no volume, but has it removed before a task starts.
+      // The file may still exist. This record matches no volume, but ensures the file is removed before a task starts.
       records.putIfAbsent(record.getVolume().getName(), record.toBuilder().clearTaskId().clearCreatedAt()
           .setState(VolumeRecord.State.GIVEN).build());
       throw failure;

@@ -45,18 +45,18 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Does the steps of backups and restores. A step outlives the call that began it, and so the leader. Thread-safe. */
+/** Runs backup and restore steps. A step outlives the call that started it, and so survives a leader change. Thread-safe. */
 public final class VolumeSteps {
 
   private static final Logger log = LoggerFactory.getLogger(VolumeSteps.class);
   /** The leader waits longer than this. */
   private static final int ANSWER_SECONDS = 10;
-  /** Longer than the manager waits for the node with the folder. */
+  /** Longer than the manager waits for the node with the directory. */
   private static final int FOLDER_SECONDS = 90;
   /** restic has saved what it could read. */
   private static final int INCOMPLETE = 3;
   private static final Pattern SNAPSHOT = Pattern.compile("snapshot (\\p{XDigit}+) saved");
-  /** Beside the files of the spare volume, until the swap. */
+  /** Stored next to the spare volume's files until the swap. */
   private static final String FETCHED = "fetched";
   private static final int KEPT_CHARACTERS = 300;
 
@@ -167,7 +167,7 @@ public final class VolumeSteps {
     log.info("volume {} is backed up to {}", name, plan.getTarget());
   }
 
-  /** From above, so that the owner and mode of the volume itself are saved. */
+  /** Runs from the parent directory to include the volume root's owner and mode. */
   private void saveFiles(String name, Restic restic, boolean live) throws IOException {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     try {
@@ -206,7 +206,7 @@ public final class VolumeSteps {
     }
   }
 
-  /** Passes the output of a command on, and keeps the end of its errors. */
+  /** Forwards a command's stdout and keeps the tail of its stderr. */
   private static final class Dump implements TaskConnection.Listener {
 
     private final OutputStream into;
@@ -260,7 +260,7 @@ public final class VolumeSteps {
     SystemCalls.syncFileSystem(fetched.toString());
   }
 
-  /** Engines cannot rename a volume, so the directories change places. After a crash at any point this can be done again. */
+  /** Swaps the directories, as Engines cannot rename a volume. Safe to repeat after a crash at any point. */
   private void swap(String name, String spareName) throws IOException {
     Volume volume = moves.volumes().create(name, Map.of());
     Path own = directory(volume);

@@ -89,7 +89,7 @@ final class VolumeStream {
       return begin;
     }
 
-    /** Returns the next piece of the archive, or no bytes once the end mark has come with the right checksum. */
+    /** Returns the next archive chunk, or an empty array after an end marker with a valid checksum. */
     byte[] next() throws IOException {
       VolumePart part = read();
       if (!part.getData().isEmpty()) {
@@ -104,7 +104,7 @@ final class VolumeStream {
       return new byte[0];
     }
 
-    /** Of the files on the sender's disk, once the end mark has come. Empty if the sender cannot see them. */
+    /** The sender's file listing, available after the end marker. Empty if the sender cannot list the files. */
     Optional<VolumeListing> listing() {
       return listing;
     }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class AddressRequests {
 
   private static final Logger log = LoggerFactory.getLogger(AddressRequests.class);
-  /** The limit for a request. It is short because the Engine keeps the container locked meanwhile. */
+  /** Short, because the Engine keeps the container locked during the request. */
   static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration LOG_DELAY = Duration.ofSeconds(10);
   private static final Duration PAUSE = Duration.ofMillis(500);
@@ -42,11 +42,11 @@ final class AddressRequests {
   }
 
   /**
-   * Waits for an answer. The request is repeated while no manager can be reached.
+   * Waits for a response, retrying while no manager is reachable.
    *
-   * @param awaited what is being waited for, to complete the message "waits for ..."
+   * @param awaited completes the message "waits for ..."
    * @param exhausted see {@link StartupBudget#exhausted}
-   * @throws IllegalStateException with the managers' reason if they refuse, in Docker's form
+   * @throws IllegalStateException with the reason, in Docker's format, if the managers reject the request
    */
   static <T> T await(ClusterNetwork network, String awaited, CompletableFuture<Void> exhausted,
       Supplier<CompletableFuture<T>> question) {

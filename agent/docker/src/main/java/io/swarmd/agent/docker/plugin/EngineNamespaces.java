@@ -30,7 +30,7 @@ public final class EngineNamespaces {
   public static Path of(InspectContainerResponse container) {
     String sandboxKey = container.getNetworkSettings().getSandboxKey();
     if (sandboxKey.isEmpty()) {
-      // Podman does not name a namespace that it did not make.
+      // Podman reports no path for a namespace that it did not create.
       return PROCESSES.resolve(container.getState().getPidLong() + "/ns/net");
     }
     return find(places(sandboxKey)).orElseThrow(() -> new IllegalStateException(

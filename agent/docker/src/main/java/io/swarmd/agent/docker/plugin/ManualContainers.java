@@ -68,7 +68,7 @@ final class ManualContainers {
       return endpoints.create(endpointId, taskId, network.id());
     } finally {
       awaited.remove(endpointId);
-      // An address that arrived just as the request gave up must be released.
+      // An address that arrived just as the request timed out must be released.
       var _ = arrival.thenAccept(task -> endpoints.checkAgain(task.getId()));
     }
   }

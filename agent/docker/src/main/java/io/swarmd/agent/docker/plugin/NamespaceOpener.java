@@ -39,7 +39,7 @@ final class NamespaceOpener {
 
   /**
    * Called when a container starts. Completes when its namespace is set up. Engines before version 28 create the namespace only
-   * after this call is answered; for them, it completes at once.
+   * after this call returns; for them, it completes at once.
    */
   CompletableFuture<Void> begin(Task task, String sandboxKey) {
     if (stages.putIfAbsent(task.getId(), Stage.AWAITED) != null) {

@@ -16,7 +16,7 @@ public record NetworkCopies(Engine engine) {
   /** Includes stopped containers. Those that never ran know the network only by its name. */
   public List<Container> containersIn(Network copy) {
     List<String> references = List.of(copy.getId(), copy.getName());
-    // The Engine also takes the name for the beginning of an id.
+    // The Engine also matches the name as an id prefix.
     return engine.ask(client -> client.listContainersCmd().withShowAll(true).withNetworkFilter(references).exec()).stream()
         .filter(container -> isIn(container, copy)).toList();
   }

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements the Engine's network driver protocol. An Engine waits for an answer forever and blocks the container meanwhile, so
- * every call is answered in time, with an error if necessary. Nothing here may call the Engine: while it starts, it serves no API
- * until its plugin calls have returned.
+ * Implements the Engine's network driver protocol. The Engine has no timeout and blocks the container while it waits, so every
+ * call gets a timely response, an error if necessary. Nothing here may call the Engine: during startup, it serves no API until
+ * its plugin calls return.
  */
 final class NetworkDriver {
 
@@ -37,7 +37,7 @@ final class NetworkDriver {
   private final Executor threads;
   private final Duration limit;
 
-  /** @param limit limit for slow operations */
+  /** @param limit timeout for slow operations */
   NetworkDriver(Endpoints endpoints, ManualContainers manualContainers, Executor threads, Duration limit) {
     this.endpoints = endpoints;
     this.manualContainers = manualContainers;
@@ -45,7 +45,7 @@ final class NetworkDriver {
     this.limit = limit;
   }
 
-  /** The answer to a call, which may be an error message; empty for an unknown method. */
+  /** The response to a call, possibly an error; empty for an unknown method. */
   Optional<JsonNode> answer(String method, JsonNode call) {
     try {
       return switch (method) {

@@ -43,7 +43,7 @@ public final class NetworkPlugin implements AutoCloseable {
 
   private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
   private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(3);
-  /** How an Engine's key begins for an endpoint without a container. */
+  /** The Engine's key prefix for an endpoint without a container. */
   private static final String NO_CONTAINER = "ep-";
 
   private final TaskNetworks networks;
@@ -206,7 +206,7 @@ public final class NetworkPlugin implements AutoCloseable {
 
     private static final Duration PAUSE = Duration.ofSeconds(5);
     private static final int MAX_PARALLEL_STARTS = 8;
-    /** The managers may be out of reach for a while. What they refuse for minutes is given up. */
+    /** The managers may be unreachable for a while. Retries stop after a few minutes. */
     private static final int ATTEMPTS = 60;
 
     private final Engine engine;
@@ -215,7 +215,7 @@ public final class NetworkPlugin implements AutoCloseable {
       this.engine = engine;
     }
 
-    /** Starts the containers; blocks until all run or were given up. */
+    /** Starts the containers; blocks until all are running or out of attempts. */
     synchronized void start() {
       for (int attempt = 1; attempt <= ATTEMPTS && !startAll(attempt == ATTEMPTS); attempt++) {
         LockSupport.parkNanos(PAUSE.toNanos());

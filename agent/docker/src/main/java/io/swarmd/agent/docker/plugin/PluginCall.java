@@ -18,7 +18,7 @@ public final class PluginCall {
   private PluginCall() {}
 
   /**
-   * Blocks until the plug-in answers or the thread is interrupted.
+   * Blocks until the plugin responds or the thread is interrupted.
    *
    * @param method such as {@code SecretProvider.GetSecret}
    */

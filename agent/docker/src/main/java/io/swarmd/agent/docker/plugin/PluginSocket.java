@@ -55,10 +55,10 @@ final class PluginSocket implements AutoCloseable {
   }
 
   /**
-   * Opens the socket. A symbolic link at the path leads to the packages' standby driver, and is replaced until {@link #close}.
+   * Opens the socket. A symlink at the path points to the packaged standby driver and is replaced until {@link #close}.
    *
-   * @param calls answers a method with its arguments, each call on its own thread; empty for an unknown method
-   * @throws IOException if the socket cannot be opened, with the reason
+   * @param calls handles a method and its arguments, one thread per call; empty for an unknown method
+   * @throws IOException if the socket cannot be opened
    */
   static PluginSocket open(Path path, BiFunction<String, JsonNode, Optional<JsonNode>> calls) throws IOException {
     Files.createDirectories(path.getParent());
@@ -132,7 +132,7 @@ final class PluginSocket implements AutoCloseable {
     }
   }
 
-  /** Closes all connections; running calls are not answered. */
+  /** Closes all connections; in-flight calls get no response. */
   @Override
   public void close() {
     if (!listener.isOpen()) {

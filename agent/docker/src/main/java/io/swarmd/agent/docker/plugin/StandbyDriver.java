@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers an Engine while this node's networks are not available: containers can stop, and are refused at once when they start.
- * Without an answer, the Engine retries each call for 15 s. The packages give the same answers by a script while no daemon runs.
+ * Serves the Engine while this node's networks are unavailable: containers can stop, and starts fail fast. Without a response,
+ * the Engine retries each call for 15 s. A packaged script sends the same responses while no daemon runs.
  */
 public final class StandbyDriver implements AutoCloseable {
 

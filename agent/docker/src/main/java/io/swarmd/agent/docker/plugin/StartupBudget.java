@@ -24,7 +24,7 @@ final class StartupBudget {
     current = Optional.empty();
   }
 
-  /** Completes when a request that begins now must give up. Never completes if the Engine serves its API by then. */
+  /** Completes when a request that starts now times out. Never completes if the Engine serves its API by then. */
   synchronized CompletableFuture<Void> exhausted() {
     if (engineServes) {
       return new CompletableFuture<>();

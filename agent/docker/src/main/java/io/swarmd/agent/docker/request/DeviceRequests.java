@@ -20,9 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * Asks the Engine for the devices of a task's labels and for the GPUs that it was given (docs/reference/dispatch/agent.md, 5.10).
- */
+/** Requests the devices from a task's labels and its assigned GPUs (docs/reference/dispatch/agent.md, 5.10). */
 final class DeviceRequests {
 
   private static final ObjectMapper JSON = new ObjectMapper();

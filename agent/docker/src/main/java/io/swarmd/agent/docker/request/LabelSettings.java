@@ -102,8 +102,8 @@ final class LabelSettings {
   }
 
   /**
-   * The mount as the text of {@code docker run --volume}, if a label needs that. Only in this form do Engines set labels of
-   * SELinux, and those before API 1.42 make folders.
+   * The mount in {@code docker run --volume} syntax, if a label requires it. Only this form lets Engines set SELinux labels and,
+   * before API 1.42, create directories.
    */
   private static Optional<String> bind(Mount spec, Annotations service) {
     Optional<String> selinux = spec.getType() != Mount.Type.BIND ? Optional.empty()

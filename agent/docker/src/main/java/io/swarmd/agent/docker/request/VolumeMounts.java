@@ -20,7 +20,7 @@ public record VolumeMounts(List<Mount> folders, List<Device> devices) {
   public static final VolumeMounts NONE = new VolumeMounts(List.of(), List.of());
 
   private static final String READ = "r";
-  /** Read, write, and make device files. */
+  /** Read, write and mknod. */
   private static final String ALL = "rwm";
 
   /** @param mounted returns a mounted volume by its id */

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class EngineInfoTest {
 
-  /** No time at all stands for a machine that is too slow to fail within the limit. */
+  /** A zero timeout simulates a machine that is too slow to fail in time. */
   @Test
   void onlyASocketWithAListenerCountsAsAnEngineThatIsStarting(@TempDir Path folder) throws IOException {
     Path socket = folder.resolve("engine.sock");

@@ -64,7 +64,7 @@ class OtherEngineTest {
     }
   }
 
-  /** It takes many seconds for that on a busy machine, and a node that is not described in time is given up. */
+  /** The call takes many seconds on a busy machine, and describing a node has a timeout. */
   @Test
   void podmanDescribesItselfOnceForEachVersion() {
     podman = "4.3.1";

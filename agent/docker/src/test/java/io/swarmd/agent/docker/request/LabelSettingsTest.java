@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What an Engine gets for each label. */
+/** The Engine request generated for each label. */
 class LabelSettingsTest {
 
   private static Task.Builder labelled(String label, String value) {

@@ -12,7 +12,7 @@ import io.swarmd.network.kernel.linux.Exchange.Answer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A batch of changes in a namespace. A refused change does not stop the others. The first refusal is thrown at the end. */
+/** A batch of changes in a namespace. A rejected change does not stop the others. The first error is thrown at the end. */
 final class Change {
 
   private record Step(String tried, KernelObject object, Request request) {}

@@ -112,7 +112,7 @@ final class Connections {
     return found[0];
   }
 
-  /** Passes each connection to the reader, with the address that answers. */
+  /** Passes each connection to the reader, with its reply source address. */
   private static void each(NetlinkSocket socket, int family, BiConsumer<IpAddress, Attributes> reader) {
     if (!any(socket)) {
       return;

@@ -86,7 +86,7 @@ final class DeletionWatch implements NetworkNamespace.Watch {
 
   private void receive(int socket, MemorySegment into, Supplier<Collection<Found>> links) {
     int length = SystemCalls.receive(socket, into);
-    // A full buffer of the socket drops messages, and ours may cut one off. Then anything may have happened.
+    // A full socket buffer drops messages, and ours may truncate one. Any change may then have been missed.
     if (length < 0 || length >= NetlinkSocket.RECEIVE_BYTES) {
       reader.know(links.get());
       listener.accept(new Deletion.Other());
@@ -110,7 +110,7 @@ final class DeletionWatch implements NetworkNamespace.Watch {
       SystemCalls.close(filter);
       SystemCalls.close(end);
     } catch (InterruptedException interrupted) {
-      // The thread may still use the descriptors, so their numbers must not be given out again.
+      // The thread may still use the descriptors, so their numbers must not be reused.
       Thread.currentThread().interrupt();
     }
   }
@@ -178,7 +178,7 @@ final class DeletionWatch implements NetworkNamespace.Watch {
       return happened ? Optional.of(new Deletion.Other()) : Optional.empty();
     }
 
-    /** swarmd's name is in its tables, and in the interfaces that its rules in the chains of others name. */
+    /** "swarmd" appears in its table names, and in the interface names of its rules in foreign chains. */
     static Optional<Deletion> ofFilter(int type, ByteBuffer body) {
       if (type != NEW_CHAIN && !FILTER_DELETIONS.contains(type)) {
         return Optional.empty();

@@ -3,7 +3,7 @@ package io.swarmd.network.kernel.linux;
 import io.swarmd.agent.system.SystemCalls;
 import io.swarmd.network.kernel.KernelRefusal;
 
-/** The Linux error numbers that this package handles, and the messages for refusals. */
+/** The Linux error numbers that this package handles, and their messages. */
 final class Errno {
 
   static final int EPERM = 1;
@@ -23,9 +23,9 @@ final class Errno {
   private Errno() {}
 
   /**
-   * Returns a refusal with a message.
+   * Creates the exception for an error number.
    *
-   * @param tried the request, for example "make the bridge br0"
+   * @param tried the request, for example "create the bridge br0"
    * @param reason the kernel's explanation; may be empty
    */
   static KernelRefusal refusal(String tried, int errno, String reason) {
@@ -34,7 +34,7 @@ final class Errno {
     return new KernelRefusal("cannot " + tried + ": " + words + rights, errno);
   }
 
-  /** Returns the result of a system call, or throws its refusal. */
+  /** Returns the result of a system call, or throws its error. */
   static int check(int result, String tried) {
     if (result < 0) {
       throw refusal(tried, -result, "");

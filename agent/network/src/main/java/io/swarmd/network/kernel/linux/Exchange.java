@@ -5,10 +5,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Collects the answers to netlink messages that were sent together. */
+/** Collects the responses to a batch of netlink messages. */
 final class Exchange {
 
-  /** The kernel's answer to one message: an error number or zero, and an explanation, which may be empty. */
+  /** The kernel's response to one message: an error number or zero, and an optional explanation. */
   record Answer(int errno, String reason) {}
 
   /** The body of a data message. Valid only during the callback. */
@@ -34,8 +34,8 @@ final class Exchange {
   }
 
   /**
-   * Marks the exchange as a transaction, in which the first message only opens it. The kernel answers that message only if the
-   * transaction fails, and then perhaps no other.
+   * Marks the exchange as a transaction, which the first message only opens. The kernel responds to that message only if the
+   * transaction fails, and then perhaps to no other.
    */
   void markTransaction() {
     transaction = true;
@@ -55,7 +55,7 @@ final class Exchange {
     return List.of(answers);
   }
 
-  /** Processes received bytes. Answers to an earlier, interrupted exchange are ignored. */
+  /** Processes received bytes. Ignores responses to an earlier, interrupted exchange. */
   void receive(ByteBuffer bytes) {
     for (Received message : Received.split(bytes)) {
       int answered = message.sequence() - firstSequence;

@@ -41,7 +41,7 @@ final class KernelTunnel implements TunnelDevice {
   private static final int PEERS = 8;
 
   private static final short KEEP_ALIVE_SECONDS = 25;
-  /** What peers take in one message: less than the 64 kB that an attribute can have. */
+  /** The space for peers in one message: below the 64 kB attribute limit. */
   private static final int PEERS_BYTES = 48 << 10;
   private static final int HEADERS_BYTES = 64;
 
@@ -80,7 +80,7 @@ final class KernelTunnel implements TunnelDevice {
     return new KernelTunnel(socket, family, link, key, port);
   }
 
-  /** Returns the public key. Only the first part of an answer has it. */
+  /** Returns the public key. Only the first part of a response has it. */
   private static Optional<PublicKey> key(NetlinkSocket socket, int family, String link) {
     return dump(socket, family, link, attributes -> attributes.has(PUBLIC_KEY)
         ? Optional.of(Peers.key(attributes, PUBLIC_KEY)) : Optional.<PublicKey>empty()).getFirst();
@@ -148,7 +148,7 @@ final class KernelTunnel implements TunnelDevice {
     }
   }
 
-  /** Knows the numbers that parts of the kernel got. */
+  /** Resolves generic netlink family ids. */
   private static final class Controller {
 
     private static final int CONTROLLER = 16;
@@ -249,7 +249,7 @@ final class KernelTunnel implements TunnelDevice {
     private static final int REPLACE_ADDRESSES = 2;
     private static final int ONLY_CHANGE = 4;
     private static final int ADDRESSES_MAX = 500;
-    /** What a peer and an address take at most. */
+    /** The maximum encoded sizes of a peer and an address. */
     private static final int PEER_BYTES = 104;
     private static final int ADDRESS_BYTES = 40;
 

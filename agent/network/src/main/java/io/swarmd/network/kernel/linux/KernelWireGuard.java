@@ -24,7 +24,7 @@ final class KernelWireGuard implements WireGuard {
     this.sockets = sockets;
   }
 
-  /** Returns why the kernel cannot make such interfaces; empty when it can. Tries it in a temporary namespace. */
+  /** Returns why the kernel cannot create such interfaces; empty if it can. Tests in a temporary namespace. */
   static Optional<KernelRefusal> missing() {
     try (LinuxNamespace trial = NamedNamespaces.createNameless(Map.of())) {
       create(trial, trial, "wg0");
@@ -47,7 +47,7 @@ final class KernelWireGuard implements WireGuard {
       try {
         return start(here, there, link, port);
       } catch (KernelRefusal refusal) {
-        // The kernel refuses a port with this error if the namespace of the socket has ended. Another can have its number now.
+        // The kernel rejects a port with this error if the socket's namespace is gone. Its id may have been reused.
         if (refusal.errno() != Errno.EPERM) {
           throw refusal;
         }

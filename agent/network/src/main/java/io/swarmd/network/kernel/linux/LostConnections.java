@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends connections to addresses that no longer exist, and notifies the ends that wait for an answer. */
+/** Terminates connections to addresses that no longer exist, and notifies waiting endpoints. */
 final class LostConnections {
 
   private static final Logger log = LoggerFactory.getLogger(LostConnections.class);
@@ -49,9 +49,9 @@ final class LostConnections {
   }
 
   /**
-   * Notifies clients on other machines that a forwarded connection has ended. A client that waits for an answer sends nothing
-   * that could be refused. So it gets an unexpected TCP acknowledgement. Its kernel replies with its current state, and this
-   * machine, which no longer knows the connection, answers that with a reset.
+   * Notifies remote clients that a forwarded connection has ended. A client waiting for a response sends nothing that could be
+   * rejected, so it gets an unexpected TCP ACK. Its kernel replies with its current state, and this machine, which no longer
+   * tracks the connection, responds with a reset.
    */
   private static final class StrayAcknowledgement {
 

@@ -93,7 +93,7 @@ final class Message {
   /**
    * Returns the encoded message.
    *
-   * @param sequence the number that identifies its answer
+   * @param sequence the number that identifies its response
    */
   byte[] finished(int sequence) {
     bytes.putInt(0, bytes.position()).putInt(SEQUENCE_AT, sequence);

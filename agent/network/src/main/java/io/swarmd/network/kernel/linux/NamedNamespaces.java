@@ -120,7 +120,7 @@ final class NamedNamespaces {
     return new KernelRefusal("cannot " + tried + ": " + failed, 0);
   }
 
-  /** Makes the folder a shared mount, as ip netns does. So copies of this mount namespace see new and deleted files. */
+  /** Makes the directory a shared mount, as ip netns does. So copies of this mount namespace see new and deleted files. */
   static synchronized void shareFolder() {
     try {
       Files.createDirectories(FOLDER);

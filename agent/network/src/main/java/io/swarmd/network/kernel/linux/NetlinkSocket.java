@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
- * A netlink socket. It refers to the network namespace in which it was opened, on any thread. The kernel processes requests
- * during the send call, so the answers are available at once.
+ * A netlink socket. On any thread, it refers to the network namespace in which it was opened. The kernel processes requests
+ * during the send call, so responses are available at once.
  */
 final class NetlinkSocket implements AutoCloseable {
 
@@ -26,7 +26,7 @@ final class NetlinkSocket implements AutoCloseable {
   static final int SOCKETS = 4;
   /** Packet rules and connection tracking. */
   static final int NETFILTER = 12;
-  /** Parts of the kernel that get their numbers while it runs, such as WireGuard. */
+  /** Families with dynamically assigned ids, such as WireGuard. */
   static final int GENERIC = 16;
 
   /** Carries bytes to the kernel and back. Each call returns a length or a negative error number. */
@@ -47,7 +47,7 @@ final class NetlinkSocket implements AutoCloseable {
   private static final int NETLINK_CAP_ACK = 10;
   private static final int NETLINK_EXT_ACK = 11;
 
-  /** The answers to this many messages fit into any socket's buffer. */
+  /** The responses to this many messages fit into any socket's buffer. */
   private static final int BATCH_MAX = 32;
   static final int RECEIVE_BYTES = 1 << 16;
   /** The send buffer for transactions. The default size is enough for some thousand entries. */
@@ -65,7 +65,7 @@ final class NetlinkSocket implements AutoCloseable {
     this(open(protocol));
   }
 
-  /** @param line a socket, or a test that plays the kernel */
+  /** @param line a socket, or a fake kernel in tests */
   NetlinkSocket(Line line) {
     this.line = line;
   }
@@ -103,7 +103,7 @@ final class NetlinkSocket implements AutoCloseable {
     return answers;
   }
 
-  /** Sends one message and passes the data of its answer to the callback. */
+  /** Sends one message and passes the response data to the callback. */
   Answer get(Message question, Consumer<Data> each) {
     return exchange(List.of(question), each).getFirst();
   }

@@ -141,8 +141,8 @@ interface PacketFilter {
     }
 
     /**
-     * File descriptors with low numbers, kept for the library's socket. The library waits for answers by {@code select}, which
-     * ends the whole process if the number of the socket is 1,024 or more. A manager with many nodes has that many connections.
+     * Low file descriptors, reserved for the library's socket. The library waits with {@code select}, which aborts the process if
+     * the descriptor is 1,024 or higher. A manager with many nodes has that many connections.
      */
     static final class LowDescriptors {
 

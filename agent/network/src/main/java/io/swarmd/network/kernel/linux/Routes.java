@@ -55,7 +55,7 @@ final class Routes {
         message(NEW, Message.ACKNOWLEDGE | Message.CREATE | Message.REPLACE, route, scope, lookup)));
   }
 
-  /** Adds the route that the kernel made for an address, unless it exists. Returns whether it was added. */
+  /** Restores the kernel's route for an address, unless it exists. Returns whether it was added. */
   static boolean restore(LinkAddress address, NetlinkSocket socket) {
     Subnet subnet = Subnet.parse(address.address() + "/" + address.prefixLength()).orElseThrow();
     Message message = new Message(NEW, Message.ACKNOWLEDGE | Message.CREATE | Message.EXCLUSIVE)

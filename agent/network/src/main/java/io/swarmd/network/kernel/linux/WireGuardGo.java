@@ -51,7 +51,7 @@ record WireGuardGo(Path program) implements WireGuard {
     requireFree(own, port);
     start(here, firstName);
     try {
-      // The program finds its interface by name while it starts, so the interface is moved after the first answer.
+      // The program finds its interface by name during startup, so the interface is moved after the first response.
       TunnelDevice tunnel = WireGuardGoTunnel.of(firstName, port);
       move(here, firstName, there, link);
       return tunnel;
@@ -74,8 +74,8 @@ record WireGuardGo(Path program) implements WireGuard {
   }
 
   /**
-   * Returns the name under which the interface is made in the node's namespace. It also names the program's socket. Several nodes
-   * can share these on one machine, so the name is made from the other namespace and the later name.
+   * Returns the interface's initial name in the node's namespace, which also names the program's socket. Nodes on one machine may
+   * share these, so it is derived from the target namespace and the final name.
    */
   static String firstName(LinuxNamespace inside, String link) {
     String hash = UUID.nameUUIDFromBytes((inside.identity() + "/" + link).getBytes(StandardCharsets.UTF_8)).toString();
@@ -92,7 +92,7 @@ record WireGuardGo(Path program) implements WireGuard {
     }
   }
 
-  /** Starts the program in a session of its own. It answers when this returns. */
+  /** Starts the program in its own session. It is ready when this returns. */
   void start(LinuxNamespace own, String firstName) {
     List<String> command = new ArrayList<>(List.of("setsid"));
     if (!own.isOwn()) {
@@ -104,7 +104,7 @@ record WireGuardGo(Path program) implements WireGuard {
     builder.environment().clear();
     builder.environment().put("PATH", Programs.PATH);
     try {
-      // The process ends when its child serves the interface. The child does not have its output.
+      // The process exits once its child serves the interface. The child does not inherit its output.
       Process process = builder.start();
       List<String> output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).lines().toList();
       if (process.onExit().join().exitValue() != 0) {

@@ -6,10 +6,10 @@ import org.xbill.DNS.Rcode;
 
 /**
  * Resolves names for a task whose namespace may belong to a Docker Engine. The Engine knows the containers of its own networks,
- * mostly by names without a dot, so it is asked first for those. For other names it is asked last, because it would only forward
- * them to the same servers.
+ * mostly by dotless names, so it is queried first for those. For other names it comes last, because it would only forward them to
+ * the same servers.
  *
- * @param engine the Engine's resolver for the task; a process has none, so nothing answers there
+ * @param engine the Engine's resolver for the task; a process has none, so nothing responds there
  * @param world resolves names outside the cluster
  */
 public record EngineUpstream(Upstream engine, Upstream world) implements Upstream {

@@ -38,10 +38,10 @@ public final class Forwarder implements Upstream {
 
   private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
 
-  /** The most servers to try for one query. */
+  /** The maximum number of servers to try per query. */
   private static final int SERVERS = 3;
 
-  /** The most concurrent queries. Others wait for a free place, and fail after the time limit. */
+  /** The maximum number of concurrent queries. Others wait for a permit until the timeout. */
   private static final int MAX_PENDING = 256;
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
 

@@ -29,9 +29,9 @@ public record QueryContext(List<SeenNetwork> networks, boolean enclosed, boolean
     Optional<Asker> asker) {
 
   /**
-   * A task that may ask for the name of its own service.
+   * A task that may look up its own service.
    *
-   * @param addresses by the id of the network
+   * @param addresses by network id
    */
   public record Asker(String taskId, String serviceId, boolean ofStack, Map<String, List<IpAddress>> addresses) {
 

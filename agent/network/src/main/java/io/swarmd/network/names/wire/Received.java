@@ -17,7 +17,7 @@ public sealed interface Received {
   /** A message that must stay unanswered, such as a response: answering one could cause an endless loop. */
   record Noise() implements Received {}
 
-  /** A query that is refused because of its form. */
+  /** A malformed or unsupported query. */
   record Refused(byte[] answer) implements Received {}
 
   /**

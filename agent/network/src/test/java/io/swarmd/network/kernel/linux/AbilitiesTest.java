@@ -21,7 +21,7 @@ class AbilitiesTest {
   @RegisterExtension
   private final Namespaces namespaces = new Namespaces();
 
-  /** Prints the abilities of a process. */
+  /** Prints the capabilities of a process. */
   public static void main(String[] none) {
     System.out.println(new LinuxKernel().abilities());
   }

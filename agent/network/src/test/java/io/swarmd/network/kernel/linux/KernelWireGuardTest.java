@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests WireGuard interfaces against a played kernel. */
+/** Tests WireGuard interfaces against a fake kernel. */
 class KernelWireGuardTest {
 
   private static final int PORT = 51820;
@@ -90,7 +90,7 @@ class KernelWireGuardTest {
     assertThat(made()).isSameAs(before);
   }
 
-  /** The node's namespace is another after its container was started again. */
+  /** A node gets a new namespace when its container restarts. */
   @Test
   void oneWhoseSocketIsElsewhereIsReplaced() {
     wireGuard.open(own, inside, "wg0", PORT).close();

@@ -44,7 +44,7 @@ class PacketFilterTest {
     }
   }
 
-  /** The library ends a process whose socket gets a number of 1,024 or more. */
+  /** The library aborts the process if its socket's descriptor is 1,024 or higher. */
   @ParameterizedTest
   @MethodSource("ways")
   void aProcessMayHaveThousandsOfConnections(PacketFilter filter) {

@@ -17,8 +17,8 @@ import java.util.Queue;
 import java.util.Set;
 
 /**
- * Plays a kernel with WireGuard in two network namespaces. It checks all messages byte by byte, and reads and writes them without
- * the code that is tested.
+ * A fake kernel with WireGuard in two network namespaces. It checks all messages byte by byte, and encodes and decodes them
+ * without the code under test.
  */
 final class PlayedWireGuard {
 
@@ -31,7 +31,7 @@ final class PlayedWireGuard {
   private static final int REQUEST_WITH_ANSWER = 0x5;
   private static final int REQUEST_OF_ALL = 0x301;
 
-  /** What can be refused. */
+  /** The steps that can fail. */
   enum Step { CREATE, FIND_FAMILY, CHANGE, BRING_UP }
 
   /** An interface of any kind. */
@@ -77,7 +77,7 @@ final class PlayedWireGuard {
 
   final Map<Integer, Map<String, Interface>> links = Map.of(OWN, new HashMap<>(), INSIDE, new HashMap<>());
   final Map<Step, Integer> refusals = new HashMap<>();
-  /** How many addresses of a peer an answer has at most. */
+  /** The maximum number of a peer's addresses per response. */
   int addressesInAnswer = 100;
   int changes;
   int openSockets;
@@ -101,11 +101,11 @@ final class PlayedWireGuard {
   private record Received(int type, int flags, ByteBuffer body) {}
 
   private interface Answering {
-    /** Returns the bodies of the answers, each with its type in front. */
+    /** Returns the response bodies, each prefixed with its type. */
     List<ByteBuffer> answer(Received message);
   }
 
-  /** Thrown to refuse a message. */
+  /** Thrown to reject a message. */
   private static final class Refused extends RuntimeException {
     final int errno;
 
@@ -348,7 +348,7 @@ final class PlayedWireGuard {
     }
   }
 
-  /** Describes an interface in several answers: peers with many addresses are split, and only their first part has all. */
+  /** Describes an interface in several responses: peers with many addresses are split, and only the first part has all fields. */
   private List<ByteBuffer> state(Interface link) {
     List<ByteBuffer> answers = new ArrayList<>();
     ByteBuffer first = answer(answers);

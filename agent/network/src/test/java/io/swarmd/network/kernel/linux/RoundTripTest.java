@@ -90,7 +90,7 @@ class RoundTripTest {
         new PolicyRule(true, 702, "br0", 0x701, 0xfff, 100_701));
     for (int round = 0; round < 2; round++) {
       network.change(List.of(), objects);
-      network.change(List.of(), links); // takes nothing away that hangs on them
+      network.change(List.of(), links); // keeps the objects that depend on them
       assertThat(network.read()).containsAll(objects).hasSize(links.size() + objects.size());
     }
     for (int round = 0; round < 2; round++) {

@@ -113,7 +113,7 @@ class WireGuardGoTest {
     return new PublicKey(ByteString.copyFrom(ByteBuffer.allocate(PublicKey.LENGTH).putInt(number).array()));
   }
 
-  /** Gives a node its inner address, and an overlay network with a way to the other node. */
+  /** Gives a node its inner address, and an overlay network with a path to the other node. */
   private static void addNetwork(Node node, Node other) {
     node.tunnels().change(List.of(), List.of(new LinkAddress(LINK, node.inner(), 24)));
     node.tunnels().addVxlan(new Vxlan("vx0", 4097, 4789, node.inner(), MTU), node.network());
@@ -193,7 +193,7 @@ class WireGuardGoTest {
     assertThat(one.tunnels().links()).isEmpty();
   }
 
-  /** Opens a tunnel as another process, which prints the key and goes on. */
+  /** Opens a tunnel in another process, which prints the key and keeps running. */
   public static void main(String[] names) throws IOException {
     LinuxKernel kernel = new LinuxKernel();
     TunnelDevice device =

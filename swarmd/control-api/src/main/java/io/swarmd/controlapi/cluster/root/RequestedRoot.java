@@ -25,7 +25,7 @@ record RequestedRoot(ByteString certificate, ByteString key, long forceRotate, L
         config.getExternalCasList());
   }
 
-  /** Keeps malformed text, so that it is refused and not treated as missing. */
+  /** Keeps malformed text, so that it is rejected and not treated as missing. */
   private static ByteString plain(ByteString text) {
     return unlessEmpty(CertificateText.among(text.toByteArray()), text);
   }
